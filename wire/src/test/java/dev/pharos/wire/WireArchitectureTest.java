@@ -20,6 +20,7 @@ class WireArchitectureTest {
             .allow("proto.v3lockpb", "proto.etcdserverpb")
             .allow("proto.v3electionpb", "proto.etcdserverpb", "proto.mvccpb")
             .allow("text")
+            .allow("retry")
             .allow("value")
             .allow("error")
             .allow("dns");

@@ -3,13 +3,14 @@ package dev.pharos.client.channel;
 import com.google.protobuf.MessageLite;
 import dev.pharos.client.channel.ConnectionAcquisition.AuthenticatedConnection;
 import dev.pharos.client.concurrent.Cause;
-import dev.pharos.client.failover.ExponentialBackoff;
+import dev.pharos.client.failover.FailoverContext;
 import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.wire.retry.ExponentialBackoff;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
@@ -39,7 +40,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     private final RpcRequest<Q, A> request;
     private final LeaderRequirement leaderRequirement;
     private final Deadline deadline;
-    private final ExponentialBackoff backoff = new ExponentialBackoff(ClusterChannel.RANDOM);
+    private final ExponentialBackoff backoff = FailoverContext.newBackoff();
     private final ResponseTimer timer = new ResponseTimer();
     private final CompletableFuture<A> answer = new CompletableFuture<>();
 
@@ -118,7 +119,8 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             channel.failOver(failed.target.connection(), status);
             channel.transportMetrics().recordRetry();
             latest = null;
-            channel.eventLoop().schedule(this::startAttempt, backoff.nextMillis(), TimeUnit.MILLISECONDS);
+            long delayMillis = backoff.nextMillisWithJitter(ClusterChannel.RANDOM);
+channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS);
         } else {
             end(failed, status, kind);
         }

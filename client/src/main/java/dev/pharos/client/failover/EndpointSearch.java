@@ -1,5 +1,6 @@
 package dev.pharos.client.failover;
 
+import dev.pharos.wire.retry.ExponentialBackoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -81,7 +82,7 @@ final class EndpointSearch<M extends MemberConnection> {
     private final class MemberAttempts implements MemberConnection.ConnectListener {
         private final M member;
         private final int index;
-        private final ExponentialBackoff backoff = new ExponentialBackoff(random);
+        private final ExponentialBackoff backoff = FailoverContext.newBackoff();
         private @Nullable Future<?> scheduledRetry;
         private boolean isChecking;
 
@@ -156,7 +157,8 @@ final class EndpointSearch<M extends MemberConnection> {
 
         private void scheduleRetry() {
             cancelRetry();
-            scheduledRetry = scheduler.schedule(this::retry, backoff.nextMillis(), TimeUnit.MILLISECONDS);
+            scheduledRetry =
+                    scheduler.schedule(this::retry, backoff.nextMillisWithJitter(random), TimeUnit.MILLISECONDS);
         }
 
         private void retry() {

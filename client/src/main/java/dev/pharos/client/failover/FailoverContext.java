@@ -1,5 +1,6 @@
 package dev.pharos.client.failover;
 
+import dev.pharos.wire.retry.ExponentialBackoff;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -13,7 +14,10 @@ import java.util.random.RandomGenerator;
  * @param failbackInterval after which time, varied by up to 50 %, a client tries to return to its preferred member
  */
 public record FailoverContext(
-        ScheduledExecutorService scheduler,
-        LongSupplier nanoClock,
-        RandomGenerator random,
-        Duration failbackInterval) {}
+        ScheduledExecutorService scheduler, LongSupplier nanoClock, RandomGenerator random, Duration failbackInterval) {
+
+    /** Creates the backoff for calls and connections. It finds a server within a second after the server is back. */
+    public static ExponentialBackoff newBackoff() {
+        return new ExponentialBackoff(Duration.ofMillis(30), Duration.ofMillis(960));
+    }
+}

@@ -14,7 +14,7 @@
  *
  * <p><b>Thread.</b> Any thread may ask for a member; everything else runs on the event loop.
  *
- * <p><b>May use.</b> {@code model}.
+ * <p><b>May use.</b> {@code model}, {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.client.failover;

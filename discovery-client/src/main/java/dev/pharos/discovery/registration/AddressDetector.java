@@ -1,8 +1,10 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.retry.ExponentialBackoff;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
@@ -34,8 +36,8 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
     private static final List<String> JMX_SETTINGS =
             List.of("com.sun.management.jmxremote.port", "com.sun.management.jmxremote.rmi.port");
 
-    private static final long INITIAL_DELAY_MILLIS = 200;
-    private static final long MAX_DELAY_MILLIS = 5000;
+    private static final Duration INITIAL_DELAY = Duration.ofMillis(200);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private static final Pattern DEBUGGER_ADDRESS = Pattern.compile("jdwp.*address=(?:[^,]*:)?(\\d+)");
 
@@ -155,7 +157,12 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
      * other, so a port must be the only one twice in a row.
      */
     void detectUntil(RegistrationRequest request, Executor executor, Predicate<DetectedAddress> isAccepted) {
-        detectUntil(request, executor, isAccepted, new DetectedAddress("", Optional.empty(), ""), INITIAL_DELAY_MILLIS);
+        detectUntil(
+                request,
+                executor,
+                isAccepted,
+                new DetectedAddress("", Optional.empty(), ""),
+                new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY));
     }
 
     private void detectUntil(
@@ -163,19 +170,16 @@ record AddressDetector(List<Endpoint> registry, ListeningSockets sockets, UnaryO
             Executor executor,
             Predicate<DetectedAddress> isAccepted,
             DetectedAddress previous,
-            long delayMillis) {
-        CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, executor)
+            ExponentialBackoff backoff) {
+        CompletableFuture.delayedExecutor(backoff.nextDelay().toMillis(), TimeUnit.MILLISECONDS, executor)
                 .execute(() -> {
                     DetectedAddress current = detect(request);
                     boolean isStable = current.port().isEmpty() || current.equals(previous);
                     if (!isStable || !isAccepted.test(current)) {
-                        long nextDelayMillis = Math.min(2 * delayMillis, MAX_DELAY_MILLIS);
-                        detectUntil(
-                                request,
-                                executor,
-                                isAccepted,
-                                current,
-                                isStable ? nextDelayMillis : INITIAL_DELAY_MILLIS);
+                        if (!isStable) {
+                            backoff.reset();
+                        }
+                        detectUntil(request, executor, isAccepted, current, backoff);
                     }
                 });
     }

@@ -15,7 +15,7 @@
  *
  * <p><b>Thread.</b> Any may call; listeners run on callback threads.
  *
- * <p><b>May use.</b> {@code model}, {@code metrics}, {@code access}, {@code health}, the recipes.
+ * <p><b>May use.</b> {@code model}, {@code metrics}, {@code access}, {@code health}, the recipes, {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.discovery.registration;

@@ -1,19 +1,20 @@
 package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerLine;
-import java.util.concurrent.TimeUnit;
+import dev.pharos.wire.retry.ExponentialBackoff;
+import java.time.Duration;
 
 /** A server that gets no new sessions and is waiting for the old ones to end. Guarded by its owner. */
 final class DrainingServer {
-    private static final long FIRST_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long RAREST_LOOK_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration INITIAL_DELAY = Duration.ofMillis(50);
+    private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
     private final String server;
     private final ServerLine line;
     private final AfterDrain drain;
     private final long began;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY);
     private long lookAt;
-    private long pause = FIRST_LOOK_NANOS;
 
     /** What happens to the server when its sessions have ended. */
     enum AfterDrain {
@@ -27,7 +28,7 @@ final class DrainingServer {
         this.line = line;
         this.drain = drain;
         this.began = now;
-        this.lookAt = now + pause;
+        this.lookAt = now + backoff.nextDelay().toNanos();
     }
 
     String server() {
@@ -52,7 +53,6 @@ final class DrainingServer {
     }
 
     void postponeCheck(long now) {
-        pause = Math.min(2 * pause, RAREST_LOOK_NANOS);
-        lookAt = now + pause;
+        lookAt = now + backoff.nextDelay().toNanos();
     }
 }

@@ -14,7 +14,7 @@
  * <p><b>Thread.</b> Any; updates run one after the other. A background thread deletes removed servers when their last
  * sessions have ended.
  *
- * <p><b>May use.</b> {@code config}, {@code runtime.control}, {@code runtime.reload}.
+ * <p><b>May use.</b> {@code config}, {@code runtime.control}, {@code runtime.reload}, {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.haproxy.runtime;

@@ -1,6 +1,7 @@
 package dev.pharos.haproxy.sync;
 
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
+import dev.pharos.wire.retry.ExponentialBackoff;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -19,7 +20,7 @@ public final class SyncLoop {
     private final ReloadRateLimiter budget;
     private final Consumer<RoundResult> whenDone;
 
-    private Duration pause = TICK;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(TICK, MAX_PAUSE);
     private long nextTry;
     private long nextLook;
     private boolean owes = true;
@@ -62,10 +63,9 @@ public final class SyncLoop {
         long now = System.nanoTime();
         owes = result != RoundResult.WELL;
         if (result == RoundResult.FAILED) {
-            nextTry = now + pause.toNanos();
-            pause = pause.multipliedBy(2).compareTo(MAX_PAUSE) < 0 ? pause.multipliedBy(2) : MAX_PAUSE;
+            nextTry = now + backoff.nextDelay().toNanos();
         } else {
-            pause = TICK;
+            backoff.reset();
             nextTry = now + (result == RoundResult.WAITING ? TICK : budget.untilNext(now)).toNanos();
         }
         return result;

@@ -20,7 +20,7 @@
  * <p><b>Thread.</b> The one that runs the {@code SyncLoop}; {@code SyncStatus} is thread-safe.
  *
  * <p><b>May use.</b> {@code config}, {@code files}, {@code registry}, {@code render}, {@code runtime.control},
- * {@code runtime}.
+ * {@code runtime}, {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.haproxy.sync;

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.lease;
 
+import dev.pharos.wire.retry.ExponentialBackoff;
 import java.time.Duration;
 
 /**
@@ -12,8 +13,8 @@ final class RevokeBackoff {
 
     private static final System.Logger LOG = System.getLogger(RevokeBackoff.class.getName());
 
-    /** Zero if the last revoke wasn't rejected. */
-    private Duration delay = Duration.ZERO;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY);
+    private boolean isActive;
 
     private long nextAttemptNanos;
 
@@ -24,27 +25,27 @@ final class RevokeBackoff {
                     System.Logger.Level.WARNING,
                     "expired leases can't be revoked while an alarm is active; retrying until the alarm is cleared"
                             + " (see 'etcdctl alarm list')");
-            start(INITIAL_DELAY, nowNanos);
+            start(nowNanos);
         } else if (mayRetry(nowNanos)) {
-            Duration doubled = delay.multipliedBy(2);
-            start(doubled.compareTo(MAX_DELAY) < 0 ? doubled : MAX_DELAY, nowNanos);
+            start(nowNanos);
         }
     }
 
-    private void start(Duration length, long nowNanos) {
-        delay = length;
-        nextAttemptNanos = nowNanos + length.toNanos();
+    private void start(long nowNanos) {
+        isActive = true;
+        nextAttemptNanos = nowNanos + backoff.nextDelay().toNanos();
     }
 
     void applied() {
-        delay = Duration.ZERO;
+        isActive = false;
+        backoff.reset();
     }
 
     /**
      * Returns whether the last revokes were rejected. One revoke is then enough to test whether the alarm is cleared.
      */
     boolean isActive() {
-        return !delay.isZero();
+        return isActive;
     }
 
     boolean mayRetry(long nowNanos) {

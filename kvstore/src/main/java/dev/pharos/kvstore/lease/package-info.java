@@ -18,7 +18,7 @@
  * <p><b>Thread.</b> {@code LeaseStore} is thread-safe: one lock, held briefly and never during callbacks.
  * {@code LeaseRenewals} is thread-safe. The reaper has its own thread.
  *
- * <p><b>May use.</b> {@code model}, {@code failpoint}, {@code wire}'s values and errors, the JDK.
+ * <p><b>May use.</b> {@code model}, {@code failpoint}, {@code wire}'s values and errors, the JDK, {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.kvstore.lease;

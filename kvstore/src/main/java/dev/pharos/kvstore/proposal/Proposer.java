@@ -15,6 +15,8 @@ import dev.pharos.raft.node.RaftNode;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestHeader;
+import dev.pharos.wire.retry.ExponentialBackoff;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -33,8 +35,8 @@ import java.util.function.Supplier;
  * unknown outcome is never retried.
  */
 public final class Proposer {
-    private static final long INITIAL_DELAY_MILLIS = 5;
-    private static final long MAX_DELAY_MILLIS = 100;
+    private static final Duration INITIAL_DELAY = Duration.ofMillis(5);
+    private static final Duration MAX_DELAY = Duration.ofMillis(100);
 
     /** The approximate memory of a pending command besides its bytes. */
     private static final long OVERHEAD_BYTES = 1024;
@@ -162,7 +164,7 @@ public final class Proposer {
 
     private CompletableFuture<AppliedResult> await(Attempt attempt) {
         pending.increment();
-        attempt.tryPropose(INITIAL_DELAY_MILLIS);
+        attempt.tryPropose();
         return attempt.result.whenComplete((appliedResult, failure) -> {
             pending.decrement();
             if (failure != null) {
@@ -186,6 +188,7 @@ public final class Proposer {
 
     /** A pending command: retries until there is a result or a timeout. */
     private final class Attempt {
+        private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY);
         private final Supplier<CompletionStage<AppliedResult>> offer;
         private final CompletableFuture<AppliedResult> result = new CompletableFuture<>();
         private final long term;
@@ -196,17 +199,18 @@ public final class Proposer {
             this.term = term;
         }
 
-        void tryPropose(long delayMillis) {
+        void tryPropose() {
             offer.get().whenComplete((appliedResult, failure) -> {
                 if (failure == null) {
                     result.complete(appliedResult);
                 } else {
-                    failed(CompletionCause.of(failure), delayMillis);
+                    failed(CompletionCause.of(failure));
                 }
             });
         }
 
-        private void failed(Throwable failure, long delayMillis) {
+        private void failed(Throwable failure) {
+            long delayMillis = backoff.nextDelay().toMillis();
             if (failure instanceof NotLeaderException && term != ANY_TERM) {
                 result.completeExceptionally(new RequestRejectedException(EtcdError.NOT_LEADER));
             } else if (!(failure instanceof NotLeaderException
@@ -216,15 +220,13 @@ public final class Proposer {
                     > limits.timeoutMillis()) {
                 result.completeExceptionally(new RequestRejectedException(EtcdError.CONTEXT_DEADLINE_EXCEEDED));
             } else {
-                long nextDelayMillis = Math.min(MAX_DELAY_MILLIS, 2 * delayMillis);
-                scheduleRetry(nextDelayMillis, delayMillis);
+                scheduleRetry(delayMillis);
             }
         }
 
-        private void scheduleRetry(long nextDelayMillis, long delayMillis) {
+        private void scheduleRetry(long delayMillis) {
             try {
-                Future<?> unused =
-                        timer.schedule(() -> tryPropose(nextDelayMillis), delayMillis, TimeUnit.MILLISECONDS);
+                Future<?> unused = timer.schedule(this::tryPropose, delayMillis, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException closing) {
                 result.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
             }

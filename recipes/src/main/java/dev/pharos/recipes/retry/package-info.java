@@ -17,7 +17,7 @@
  *
  * <p><b>Thread.</b> Any thread may call. Only {@code Timeouts} blocks.
  *
- * <p><b>May use.</b> The client.
+ * <p><b>May use.</b> The client, {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.recipes.retry;

@@ -9,6 +9,7 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.retry.ExponentialBackoff;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -23,8 +24,8 @@ import java.util.function.Function;
  */
 final class DiscoveryKvClient implements AutoCloseable {
     private static final int MAX_ATTEMPTS = 20;
-    private static final long MIN_BACKOFF_MILLIS = 250;
-    private static final long MAX_BACKOFF_MILLIS = 8_000;
+    private static final Duration MIN_BACKOFF = Duration.ofMillis(250);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(8);
 
     private final List<ManagedChannel> channels;
     private final Duration timeout;
@@ -79,7 +80,7 @@ final class DiscoveryKvClient implements AutoCloseable {
 
     /** Retries the request. All requests here are idempotent. */
     private <T> T call(Function<KVBlockingStub, T> request) throws InterruptedException {
-        long backoffMillis = MIN_BACKOFF_MILLIS;
+        ExponentialBackoff backoff = new ExponentialBackoff(MIN_BACKOFF, MAX_BACKOFF);
         StatusRuntimeException lastFailure = null;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             for (ManagedChannel channel : channels) {
@@ -91,8 +92,7 @@ final class DiscoveryKvClient implements AutoCloseable {
                     lastFailure = failure;
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(backoffMillis);
-            backoffMillis = Math.min(2 * backoffMillis, MAX_BACKOFF_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(backoff.nextDelay().toMillis());
         }
         String cause = lastFailure == null ? "no endpoints" : String.valueOf(lastFailure.getMessage());
         throw new ClusterDiscoveryException("too many retries (" + cause + ")");

@@ -25,7 +25,8 @@
  *
  * <p><b>Thread.</b> The starting thread, which blocks; each request has a timeout.
  *
- * <p><b>May use.</b> {@code config}, {@code logging}, gRPC, the generated messages, {@code wire.dns}.
+ * <p><b>May use.</b> {@code config}, {@code logging}, gRPC, the generated messages, {@code wire.dns},
+ * {@code wire.retry}.
  */
 @NullMarked
 package dev.pharos.server.bootstrap.discovery;
