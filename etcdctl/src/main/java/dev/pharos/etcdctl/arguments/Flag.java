@@ -1,6 +1,6 @@
 package dev.pharos.etcdctl.arguments;
 
-import dev.pharos.etcdctl.text.GoDuration;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.etcdctl.text.GoNumberParser;
 
 /**
@@ -84,7 +84,7 @@ public record Flag(String name, char shorthand, ValueType type, String defaultVa
                 case INT -> GoNumberParser.parseIntOfAnyBase(value);
                 case UINT -> GoNumberParser.parseUint(value, 10);
                 case BOOL -> GoNumberParser.parseBool(value);
-                case DURATION -> GoDuration.parse(value);
+                case DURATION -> ByteTextDuration.parse(value);
                 case STRING, STRINGS -> {}
             }
         } catch (IllegalArgumentException invalid) {

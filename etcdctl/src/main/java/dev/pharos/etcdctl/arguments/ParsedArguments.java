@@ -1,6 +1,6 @@
 package dev.pharos.etcdctl.arguments;
 
-import dev.pharos.etcdctl.text.GoDuration;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.etcdctl.text.GoNumberParser;
 import java.time.Duration;
 import java.util.Arrays;
@@ -62,7 +62,7 @@ public record ParsedArguments(
     }
 
     public Duration duration(String flag) {
-        return GoDuration.parse(string(flag));
+        return ByteTextDuration.parse(string(flag));
     }
 
     /** The elements of a comma-separated list. */

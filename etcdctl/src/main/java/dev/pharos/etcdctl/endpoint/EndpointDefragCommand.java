@@ -8,7 +8,7 @@ import dev.pharos.etcdctl.runtime.ErrorText;
 import dev.pharos.etcdctl.runtime.ExitCode;
 import dev.pharos.etcdctl.runtime.ExitException;
 import dev.pharos.etcdctl.runtime.RunningCommand;
-import dev.pharos.etcdctl.text.GoDuration;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
 import java.time.Duration;
 
@@ -49,6 +49,6 @@ public final class EndpointDefragCommand implements Command {
     }
 
     private static String since(long start) {
-        return GoDuration.format(Duration.ofNanos(System.nanoTime() - start));
+        return ByteTextDuration.format(Duration.ofNanos(System.nanoTime() - start));
     }
 }

@@ -9,8 +9,8 @@ import dev.pharos.etcdctl.runtime.LogLine;
 import dev.pharos.etcdctl.runtime.RawProcessArguments;
 import dev.pharos.etcdctl.runtime.RunningCommand;
 import dev.pharos.etcdctl.text.ByteText;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.etcdctl.text.EtcdNumberFormat;
-import dev.pharos.etcdctl.text.GoDuration;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -59,7 +59,7 @@ final class SnapshotDownload {
             command.printDiagnostic(LogLine.of("info", CALLER, "fetched snapshot")
                     .with("endpoint", endpoint)
                     .with("size", EtcdNumberFormat.size(saved.bytes()))
-                    .with("took", GoDuration.format(Duration.ofNanos(System.nanoTime() - start)))
+                    .with("took", ByteTextDuration.format(Duration.ofNanos(System.nanoTime() - start)))
                     .with("etcd-version", saved.version())
                     .toString());
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -2,8 +2,8 @@ package dev.pharos.etcdctl.json;
 
 import dev.pharos.etcdctl.text.ByteText;
 import dev.pharos.etcdctl.text.Utf8Decoder;
+import dev.pharos.wire.text.JsonEscaping;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /** Writes a JSON value without whitespace, and escapes strings like Go's {@code encoding/json}. Not thread-safe. */
 public final class JsonText {
@@ -79,22 +79,10 @@ public final class JsonText {
         Utf8Decoder decoder = new Utf8Decoder(value);
         while (decoder.advance()) {
             int rune = decoder.codePoint();
-            switch (rune) {
-                case '"' -> text.append("\\\"");
-                case '\\' -> text.append("\\\\");
-                case '\b' -> text.append("\\b");
-                case '\f' -> text.append("\\f");
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                case Utf8Decoder.INVALID -> text.append("\\ufffd");
-                default -> {
-                    if (rune < ' ' || rune == '<' || rune == '>' || rune == '&' || rune == 0x2028 || rune == 0x2029) {
-                        text.append("\\u").append(HexFormat.of().toHexDigits((char) rune));
-                    } else {
-                        text.append(decoder.raw());
-                    }
-                }
+            if (rune == Utf8Decoder.INVALID) {
+                text.append("\\ufffd");
+            } else {
+                text.append(JsonEscaping.GO.needsEscape(rune) ? JsonEscaping.GO.escape(rune) : decoder.raw());
             }
         }
         text.append('"');

@@ -6,7 +6,7 @@
  *
  * <p><b>Thread.</b> Any, but a writer belongs to one thread.
  *
- * <p><b>May use.</b> {@code text}, protobuf descriptors.
+ * <p><b>May use.</b> {@code text}, protobuf descriptors, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.etcdctl.json;

@@ -2,8 +2,8 @@ package dev.pharos.etcdctl.output;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.etcdctl.text.ByteText;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.etcdctl.text.EtcdNumberFormat;
-import dev.pharos.etcdctl.text.GoDuration;
 import dev.pharos.etcdctl.text.GoStrings;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
@@ -196,7 +196,7 @@ final class FieldsFormat implements ResponseFormat {
         for (EndpointHealthResult health : endpoints) {
             field("Endpoint", GoStrings.quote(health.endpoint()));
             field("Health", Boolean.toString(health.isHealthy()));
-            field("Took", GoDuration.format(health.took()));
+            field("Took", ByteTextDuration.format(health.took()));
             field("Error", health.error().orElse(""));
             buffer.line("");
         }

@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import dev.pharos.etcdctl.json.GoMessageJson;
 import dev.pharos.etcdctl.json.GoMessageJson.Ids;
 import dev.pharos.etcdctl.json.JsonText;
-import dev.pharos.etcdctl.text.GoDuration;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
@@ -120,7 +120,7 @@ final class JsonFormat extends MessageFormat {
         for (EndpointHealthResult endpoint : endpoints) {
             json.open('{').name("endpoint").string(endpoint.endpoint());
             json.name("health").bool(endpoint.isHealthy());
-            json.name("took").string(GoDuration.format(endpoint.took()));
+            json.name("took").string(ByteTextDuration.format(endpoint.took()));
             endpoint.error().ifPresent(error -> json.name("error").string(error));
             json.close('}');
         }

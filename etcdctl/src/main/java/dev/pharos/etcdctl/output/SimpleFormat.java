@@ -2,8 +2,8 @@ package dev.pharos.etcdctl.output;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.etcdctl.text.ByteText;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.etcdctl.text.EtcdNumberFormat;
-import dev.pharos.etcdctl.text.GoDuration;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
@@ -206,7 +206,7 @@ final class SimpleFormat implements ResponseFormat {
     public void health(List<EndpointHealthResult> endpoints) {
         for (EndpointHealthResult health : endpoints) {
             if (health.isHealthy()) {
-                String took = GoDuration.format(health.took());
+                String took = ByteTextDuration.format(health.took());
                 buffer.line(health.endpoint() + " is healthy: successfully committed proposal: took = " + took);
             }
         }

@@ -2,8 +2,8 @@ package dev.pharos.etcdctl.output;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.etcdctl.text.ByteText;
+import dev.pharos.etcdctl.text.ByteTextDuration;
 import dev.pharos.etcdctl.text.EtcdNumberFormat;
-import dev.pharos.etcdctl.text.GoDuration;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
@@ -48,7 +48,7 @@ final class TableRows {
         return List.of(
                 health.endpoint(),
                 Boolean.toString(health.isHealthy()),
-                GoDuration.format(health.took()),
+                ByteTextDuration.format(health.took()),
                 health.error().orElse(""));
     }
 

@@ -6,7 +6,7 @@
  *
  * <p><b>Thread.</b> Any; there is no mutable state but in {@link dev.pharos.etcdctl.text.Utf8Decoder}.
  *
- * <p><b>May use.</b> The JDK, byte strings of protobuf.
+ * <p><b>May use.</b> The JDK, byte strings of protobuf, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.etcdctl.text;

@@ -1,10 +1,9 @@
 package dev.pharos.kvstore.failpoint;
 
+import dev.pharos.wire.text.GoDuration;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses the duration of a sleep: {@code 100} for milliseconds, or Go's format: {@code 1m30s}, {@code 0.5s}. */
@@ -13,17 +12,9 @@ final class SleepDuration {
     private static final Duration MAX = Duration.ofDays(3650);
 
     private static final Pattern MILLIS = Pattern.compile("\\d{1,15}");
-    private static final Pattern UNIT =
-            Pattern.compile("(\\d{1,15}(?:\\.\\d{0,9})?|\\.\\d{1,9})(ns|us|µs|μs|ms|s|m|h)");
-    private static final Map<String, Long> NANOS = Map.of(
-            "ns", 1L,
-            "us", 1_000L,
-            "µs", 1_000L,
-            "μs", 1_000L,
-            "ms", 1_000_000L,
-            "s", 1_000_000_000L,
-            "m", 60_000_000_000L,
-            "h", 3_600_000_000_000L);
+
+    /** Go's format allows a sign and any number of digits; a sleep doesn't. */
+    private static final Pattern UNSUPPORTED = Pattern.compile("^[+-]|\\d{16}|\\.\\d{10}");
 
     private SleepDuration() {}
 
@@ -31,15 +22,14 @@ final class SleepDuration {
         if (MILLIS.matcher(text).matches()) {
             return bounded(new BigDecimal(text).movePointRight(6));
         }
-        BigDecimal nanos = BigDecimal.ZERO;
-        Matcher part = UNIT.matcher(text);
-        int end = 0;
-        while (end < text.length() && part.region(end, text.length()).lookingAt()) {
-            long unit = NANOS.getOrDefault(part.group(2), 0L);
-            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
-            end = part.end();
+        if (UNSUPPORTED.matcher(text).find()) {
+            return Optional.empty();
         }
-        return end == 0 || end < text.length() ? Optional.empty() : bounded(nanos);
+        try {
+            return bounded(GoDuration.parseTerms(text).stream().reduce(BigDecimal.ZERO, BigDecimal::add));
+        } catch (IllegalArgumentException invalid) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<Duration> bounded(BigDecimal nanos) {

@@ -10,7 +10,7 @@
  * <p><b>Thread.</b> Any. Failpoints belong to the process: servers in the same JVM share them.
  *
  * <p><b>May use.</b> {@code java.lang}, {@code java.util}, {@code java.io}, {@code java.net},
- * {@code com.sun.net.httpserver}.
+ * {@code com.sun.net.httpserver}, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.kvstore.failpoint;

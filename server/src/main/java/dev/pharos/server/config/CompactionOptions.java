@@ -56,7 +56,7 @@ public record CompactionOptions(Retention retention, int batchRevisions, Duratio
 
     private static Duration parse(String text) {
         try {
-            return GoDuration.parse(text);
+            return DurationOption.parse(text);
         } catch (InvalidOptionException e) {
             throw new InvalidOptionException("error parsing CompactionRetention: " + e.text());
         }

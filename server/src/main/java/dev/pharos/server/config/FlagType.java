@@ -101,7 +101,7 @@ enum FlagType {
 
     private static void checkDuration(String value) {
         try {
-            GoDuration.parse(value);
+            DurationOption.parse(value);
         } catch (InvalidOptionException e) {
             // Go's flag parser gives no details either.
             throw new InvalidOptionException("parse error");

@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
-import dev.pharos.server.logging.DurationText;
+import dev.pharos.wire.text.GoDuration;
 import dev.pharos.wire.text.GoStrings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -154,7 +154,7 @@ final class OptionValidator {
         Duration check = values.duration("compact-hash-check-time");
         rejectIf(
                 check.isZero() || check.isNegative(),
-                "--compact-hash-check-time must be >0 (set to " + DurationText.of(check) + ")");
+                "--compact-hash-check-time must be >0 (set to " + GoDuration.format(check) + ")");
     }
 
     private void checkTls() {

@@ -69,7 +69,7 @@ final class OptionValues {
     }
 
     Duration duration(String name) {
-        return GoDuration.parse(text(name));
+        return DurationOption.parse(text(name));
     }
 
     /** A duration, or a default if it is zero. */

@@ -9,8 +9,8 @@ import dev.pharos.server.config.SecurityOptions.TlsPolicy;
 import dev.pharos.server.config.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.config.ServiceOptions.RequestLimits;
 import dev.pharos.server.config.ServiceOptions.SocketOptions;
-import dev.pharos.server.logging.DurationText;
 import dev.pharos.server.logging.LogField;
+import dev.pharos.wire.text.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +121,7 @@ final class ServerOptionsFactory {
         if (given.compareTo(MIN_PEER_TIMEOUT) >= 0) {
             return given;
         }
-        log.info(flag + " increased to minimum value: " + DurationText.of(MIN_PEER_TIMEOUT));
+        log.info(flag + " increased to minimum value: " + GoDuration.format(MIN_PEER_TIMEOUT));
         return MIN_PEER_TIMEOUT;
     }
 

@@ -15,7 +15,7 @@
  *
  * <p><b>Thread.</b> The thread that starts the server reads the configuration; the result is immutable.
  *
- * <p><b>May use.</b> {@code logging}, SnakeYAML Engine, the JDK.
+ * <p><b>May use.</b> {@code logging}, SnakeYAML Engine, the JDK, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.server.config;

@@ -1,12 +1,13 @@
 package dev.pharos.server.logging;
 
+import dev.pharos.wire.text.GoDuration;
+import dev.pharos.wire.text.JsonEscaping;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 
 /** Writes values as JSON with the same escapes as etcd's log. */
 final class JsonText {
-    private static final String HEX = "0123456789abcdef";
 
     private JsonText() {}
 
@@ -20,7 +21,7 @@ final class JsonText {
         } else if (value instanceof Number number) {
             appendNumber(out, number);
         } else if (value instanceof Duration duration) {
-            appendString(out, DurationText.of(duration));
+            appendString(out, GoDuration.format(duration));
         } else if (value instanceof Collection<?> list) {
             appendList(out, list);
         } else if (value instanceof Map<?, ?> map) {
@@ -72,35 +73,6 @@ final class JsonText {
     }
 
     static void appendString(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            appendChar(out, text, i);
-        }
-        out.append('"');
-    }
-
-    private static void appendChar(StringBuilder out, String text, int i) {
-        char c = text.charAt(i);
-        switch (c) {
-            case '"', '\\' -> out.append('\\').append(c);
-            case '\n' -> out.append("\\n");
-            case '\r' -> out.append("\\r");
-            case '\t' -> out.append("\\t");
-            default -> {
-                if (c < 0x20) {
-                    out.append("\\u00").append(HEX.charAt(c >> 4)).append(HEX.charAt(c & 0xf));
-                } else if (Character.isSurrogate(c) && !isPaired(text, i)) {
-                    out.append("\\ufffd");
-                } else {
-                    out.append(c);
-                }
-            }
-        }
-    }
-
-    private static boolean isPaired(String text, int i) {
-        return Character.isHighSurrogate(text.charAt(i))
-                ? i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))
-                : i > 0 && Character.isHighSurrogate(text.charAt(i - 1));
+        JsonEscaping.SERVER_LOG.appendQuoted(out, text);
     }
 }

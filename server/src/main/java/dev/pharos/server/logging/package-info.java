@@ -13,7 +13,7 @@
  * <p><b>Thread.</b> An entry belongs to the thread that created it. The thread {@code log-writer} owns the sinks and is
  * the only one that a blocked output can stop. The queue and the sampler are thread-safe.
  *
- * <p><b>May use.</b> The JDK.
+ * <p><b>May use.</b> The JDK, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.server.logging;

@@ -140,10 +140,10 @@ class ServerOptionsFactoryTest {
                         .limits()
                         .maxTxnOps())
                 .isEqualTo(1000);
-        assertThat(GoDuration.parse("-1.5h")).isEqualTo(Duration.ofMinutes(-90));
-        assertThat(GoDuration.parse("1h30m0.5s")).isEqualTo(Duration.ofMillis(5_400_500));
-        assertThat(GoDuration.parse("0")).isZero();
-        assertThat(GoDuration.parse("+10us")).isEqualTo(Duration.ofNanos(10_000));
+        assertThat(DurationOption.parse("-1.5h")).isEqualTo(Duration.ofMinutes(-90));
+        assertThat(DurationOption.parse("1h30m0.5s")).isEqualTo(Duration.ofMillis(5_400_500));
+        assertThat(DurationOption.parse("0")).isZero();
+        assertThat(DurationOption.parse("+10us")).isEqualTo(Duration.ofNanos(10_000));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.pharos.server.logging;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.wire.text.GoDuration;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -123,7 +124,7 @@ class LogFormatTest {
     @Test
     void durations_are_formatted_as_in_go() {
         assertThat(List.of(0L, 1L, 1500L, 2_000_000L, 1_500_000_000L, 60_000_000_000L, 5_400_000_000_000L, -5L))
-                .extracting(nanos -> DurationText.of(Duration.ofNanos(nanos)))
+                .extracting(nanos -> GoDuration.format(Duration.ofNanos(nanos)))
                 .containsExactly("0s", "1ns", "1.5µs", "2ms", "1.5s", "1m0s", "1h30m0s", "-5ns");
     }
 }

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> Formatting of values as Go programs do it. Tools compare etcd's messages, logs and output, so
- * they must match exactly.
+ * <b>What lives here.</b> Quoted text, durations and JSON strings in the notation of Go programs. Tools compare etcd's
+ * messages, logs and output, so they must match exactly.
  *
  * <p><b>Where it stands.</b> At the bottom. The server and the tools share it.
  *

@@ -1,5 +1,6 @@
 package dev.pharos.etcdctl.etcdutl.console;
 
+import dev.pharos.wire.text.JsonEscaping;
 import java.io.PrintStream;
 import java.time.Clock;
 import java.time.format.DateTimeFormatter;
@@ -11,8 +12,6 @@ import java.util.StringJoiner;
 
 /** The log of {@code etcdutl} on standard error, in the console format of zap, which etcd's tool uses. */
 public final class ToolLog {
-    private static final int FIRST_PRINTABLE = 0x20;
-    private static final int DELETE = 0x7f;
 
     private final PrintStream out;
     private final Clock clock;
@@ -49,20 +48,7 @@ public final class ToolLog {
 
     /** Quotes a JSON string as zap does: unlike Go's encoder it leaves {@code <}, {@code >} and {@code &} alone. */
     private static String quote(String text) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> quoted.append('\\').append(c);
-                case '\n' -> quoted.append("\\n");
-                case '\r' -> quoted.append("\\r");
-                case '\t' -> quoted.append("\\t");
-                default ->
-                    quoted.append(
-                            c < FIRST_PRINTABLE || c == DELETE ? String.format("\\u%04x", (int) c) : String.valueOf(c));
-            }
-        }
-        return quoted.append('"').toString();
+        return JsonEscaping.TOOL_LOG.quote(text);
     }
 
     /**

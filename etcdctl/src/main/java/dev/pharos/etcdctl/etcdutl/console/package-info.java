@@ -6,7 +6,7 @@
  *
  * <p><b>Thread.</b> The main thread.
  *
- * <p><b>May use.</b> {@code output}, {@code runtime}, the JDK.
+ * <p><b>May use.</b> {@code output}, {@code runtime}, the JDK, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.etcdctl.etcdutl.console;

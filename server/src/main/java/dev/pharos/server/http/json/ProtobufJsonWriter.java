@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.pharos.wire.text.JsonEscaping;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Base64;
@@ -11,7 +12,6 @@ import java.util.List;
 
 /** Writes protobuf messages as compact JSON: fields in the order of the schema, without default values. */
 public final class ProtobufJsonWriter {
-    private static final String HEX = "0123456789abcdef";
 
     private ProtobufJsonWriter() {}
 
@@ -85,25 +85,6 @@ public final class ProtobufJsonWriter {
 
     /** Writes a JSON string with its quotes. */
     public static void string(String text, ByteBuf out) {
-        StringBuilder escaped = new StringBuilder(text.length() + 2).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char character = text.charAt(i);
-            switch (character) {
-                case '"', '\\' -> escaped.append('\\').append(character);
-                case '\n' -> escaped.append("\\n");
-                case '\r' -> escaped.append("\\r");
-                case '\t' -> escaped.append("\\t");
-                default -> {
-                    if (character < ' ') {
-                        escaped.append("\\u00")
-                                .append(HEX.charAt(character >> 4))
-                                .append(HEX.charAt(character & 15));
-                    } else {
-                        escaped.append(character);
-                    }
-                }
-            }
-        }
-        ByteBufUtil.writeUtf8(out, escaped.append('"'));
+        ByteBufUtil.writeUtf8(out, JsonEscaping.MINIMAL.quote(text));
     }
 }

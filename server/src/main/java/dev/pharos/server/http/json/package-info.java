@@ -8,7 +8,7 @@
  * belongs to its caller.
  *
  * <p><b>May use.</b> protobuf, Gson's streaming reader, Netty's buffers, {@code wire}'s errors, {@code java.lang},
- * {@code java.util}.
+ * {@code java.util}, {@code wire.text}.
  */
 @NullMarked
 package dev.pharos.server.http.json;
