@@ -2,6 +2,7 @@ package dev.pharos.etcdctl.etcdutl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.etcd.EtcdProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,43 +14,40 @@ import org.junit.jupiter.api.Assumptions;
 
 /** An etcd server as a process: the installed one, or that of {@code -Dpharos.etcd}. */
 final class RunningEtcd implements AutoCloseable {
-    private static final Path ETCD = Path.of(System.getProperty("pharos.etcd", "/usr/bin/etcd"));
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
     private static final Path ETCDUTL = Path.of(System.getProperty("pharos.etcdutl", "/usr/bin/etcdutl"));
     private static final int TIMEOUT_SECONDS = 60;
 
-    private final Process process;
+    private final EtcdProcess process;
 
-    private RunningEtcd(Process process) {
+    private RunningEtcd(EtcdProcess process) {
         this.process = process;
     }
 
     static void assumeInstalled() {
-        Assumptions.assumeTrue(Files.isExecutable(ETCD), "skipped: " + ETCD + " is not installed");
+        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
     }
 
     /** Whether it is release 3.6 or later. */
-    static boolean isNew() throws IOException, InterruptedException {
-        return run(List.of(ETCD.toString(), "--version")).matches("(?s).*Version: 3\\.([6-9]|[1-9][0-9]).*");
+    static boolean isNew() {
+        return EtcdProcess.isAtLeast36();
     }
 
-    static RunningEtcd start(TestMember member, Path data, String... flags) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(ETCD.toString(), "--logger=zap"));
-        command.addAll(member.flags(data, flags));
-        Path log = Files.createTempFile("etcd", ".log");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+    static RunningEtcd start(TestMember member, Path data, String... flags) {
+        EtcdProcess process = EtcdProcess.builder(data.getParent())
+                .dataDir(data)
+                .clientUrl(member.clientUrl())
+                .peerUrl(member.peerUrl())
+                .flags("--name=" + member.name())
+                .flags(flags)
+                .launch();
         RunningEtcd etcd = new RunningEtcd(process);
         try (MemberClient endpoint = member.endpoint()) {
             endpoint.revision();
             return etcd;
         } catch (StatusRuntimeException failure) {
             etcd.close();
-            throw new AssertionError(Files.readString(log), failure);
-        } finally {
-            Files.delete(log);
+            throw new AssertionError(process.logText(), failure);
         }
     }
 
@@ -98,14 +96,6 @@ final class RunningEtcd implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        try {
-            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException stopping) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        process.stop();
     }
 }

@@ -6,12 +6,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,48 +18,30 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
 
-/** A member {@code m} of Debian's etcd with a data directory, and Debian's etcdctl. */
+/** A member {@code m} of a real etcd with a data directory, and Debian's etcdctl. */
 public final class RealEtcd implements AutoCloseable {
-    private static final Path ETCD = Path.of("/usr/bin/etcd");
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long POLL_NANOS = 20_000_000;
 
-    private final String endpoint;
-    private final Path log;
-    private final Process process;
+    private final EtcdProcess process;
 
-    private RealEtcd(Path data, String peerUrl) throws IOException {
-        this.endpoint = "http://127.0.0.1:" + freePort();
-        this.log = Files.createTempFile("etcd", ".log");
-        List<String> command = new ArrayList<>(List.of(ETCD.toString(), "--data-dir", data.toString()));
-        command.addAll(List.of("--listen-client-urls", endpoint, "--advertise-client-urls", endpoint));
-        command.addAll(List.of("--listen-peer-urls", peerUrl, "--logger", "zap"));
-        command.addAll(identity(peerUrl, "m=" + peerUrl));
-        this.process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+    private RealEtcd(Path data, String peerUrl) {
+        this.process = EtcdProcess.builder(data.getParent())
+                .dataDir(data)
+                .peerUrl(peerUrl)
+                .flags(identity(peerUrl, "m=" + peerUrl))
+                .launch();
     }
 
     public static void assumeInstalled() {
-        Assumptions.assumeTrue(Files.isExecutable(ETCD), "skipped: " + ETCD + " is not installed");
+        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
         Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
     }
 
     public static String freeUrl() {
-        return "http://127.0.0.1:" + freePort();
-    }
-
-    private static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return EtcdProcess.freeUrl();
     }
 
     private static List<String> identity(String peerUrl, String cluster) {
@@ -69,27 +50,13 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Starts the member on a directory, which may be new, and waits until it responds. */
     public static RealEtcd start(Path data, String peerUrl) {
-        RealEtcd etcd;
+        RealEtcd etcd = new RealEtcd(data, peerUrl);
         try {
-            etcd = new RealEtcd(data, peerUrl);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-        try {
-            etcd.awaitHealth();
+            etcd.process.awaitReady(etcd::isHealthy);
             return etcd;
-        } catch (RuntimeException | AssertionError failed) {
-            etcd.close();
-            throw failed;
-        }
-    }
-
-    private void awaitHealth() {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!isHealthy()) {
-            assertThat(process.isAlive()).as(this::logText).isTrue();
-            assertThat(System.nanoTime()).as(this::logText).isLessThan(deadline);
-            LockSupport.parkNanos(POLL_NANOS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", stopping);
         }
     }
 
@@ -102,17 +69,9 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    private String logText() {
-        try {
-            return Files.readString(log);
-        } catch (IOException failed) {
-            return failed.toString();
-        }
-    }
-
     /** Runs etcdctl against this member. */
     public String ctl(String... arguments) {
-        List<String> all = new ArrayList<>(List.of("--endpoints", endpoint));
+        List<String> all = new ArrayList<>(List.of("--endpoints", process.clientUrl()));
         all.addAll(List.of(arguments));
         return run(all);
     }
@@ -218,12 +177,6 @@ public final class RealEtcd implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        end(process);
-        try {
-            Files.deleteIfExists(log);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        process.stop();
     }
 }

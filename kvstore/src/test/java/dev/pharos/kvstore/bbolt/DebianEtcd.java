@@ -2,66 +2,46 @@ package dev.pharos.kvstore.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Assumptions;
 
 /** A member of Debian's etcd on its own loopback ports, and Debian's etcdctl. */
 final class DebianEtcd implements AutoCloseable {
-    private static final Path ETCD = Path.of("/usr/bin/etcd");
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long POLL_NANOS = 20_000_000;
 
-    private final String clientUrl;
-    private final int clientPort;
-    private final Path log;
-    private final Process process;
+    private final EtcdProcess process;
 
-    private DebianEtcd(Path folder, Path data, int clientPort, int peerPort) throws IOException {
-        this.clientPort = clientPort;
-        this.clientUrl = "http://127.0.0.1:" + clientPort;
-        this.log = Files.createTempFile(folder, "etcd", ".log");
-        List<String> command = new ArrayList<>(List.of(ETCD.toString(), "--data-dir", data.toString()));
-        command.addAll(List.of("--listen-client-urls", clientUrl, "--advertise-client-urls", clientUrl));
-        command.addAll(List.of("--listen-peer-urls", peerUrl(peerPort), "--logger", "zap"));
-        command.addAll(identity(peerPort));
-        this.process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+    private DebianEtcd(Path folder, Path data, int peerPort) {
+        this.process = EtcdProcess.builder(folder)
+                .dataDir(data)
+                .peerUrl(peerUrl(peerPort))
+                .flags(identity(peerPort))
+                .launch();
     }
 
     static void assumeInstalled() {
-        Assumptions.assumeTrue(Files.isExecutable(ETCD), "skipped: " + ETCD + " is not installed");
+        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
         Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
     }
 
     /** Starts a member on a data directory, which may be new, and waits until it responds. */
-    static DebianEtcd start(Path folder, Path data, int peerPort) throws IOException {
-        DebianEtcd etcd = new DebianEtcd(folder, data, freePort(), peerPort);
+    static DebianEtcd start(Path folder, Path data, int peerPort) {
+        DebianEtcd etcd = new DebianEtcd(folder, data, peerPort);
         try {
-            etcd.awaitAnswer();
+            etcd.process.awaitReady(etcd::isHealthy);
             return etcd;
-        } catch (IOException | RuntimeException | AssertionError e) {
-            etcd.close();
-            throw e;
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", stopping);
         }
     }
 
@@ -74,24 +54,11 @@ final class DebianEtcd implements AutoCloseable {
         return List.of("--name", "m", "--initial-cluster", peers, "--initial-advertise-peer-urls", peerUrl(peerPort));
     }
 
-    private void awaitAnswer() throws IOException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!acceptsConnections()) {
-            assertThat(process.isAlive())
-                    .as("etcd runs: %s", Files.readString(log))
-                    .isTrue();
-            assertThat(System.nanoTime())
-                    .as("etcd is slow: %s", Files.readString(log))
-                    .isLessThan(deadline);
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        ctl("endpoint", "health");
-    }
-
-    private boolean acceptsConnections() {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPort)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
+    private boolean isHealthy() {
+        try {
+            ctl("endpoint", "health", "--dial-timeout=1s", "--command-timeout=1s");
+            return true;
+        } catch (AssertionError notYet) {
             return false;
         }
     }
@@ -102,7 +69,7 @@ final class DebianEtcd implements AutoCloseable {
     }
 
     String ctlWithInput(String input, String... arguments) {
-        List<String> all = new ArrayList<>(List.of("--endpoints", clientUrl));
+        List<String> all = new ArrayList<>(List.of("--endpoints", process.clientUrl()));
         all.addAll(List.of(arguments));
         return run(input, all);
     }
@@ -160,14 +127,6 @@ final class DebianEtcd implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        try {
-            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        process.stop();
     }
 }

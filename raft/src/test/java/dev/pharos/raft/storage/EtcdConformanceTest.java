@@ -14,6 +14,7 @@ import dev.pharos.raft.storage.wal.WalDirectory;
 import dev.pharos.raft.storage.wal.WalOptions;
 import dev.pharos.raft.storage.wal.WalWrite;
 import dev.pharos.raft.storage.wal.WriteAheadLog;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -36,11 +37,11 @@ class EtcdConformanceTest {
     Path folder;
 
     private int peerPort;
-    private EtcdProcess.Header header = new EtcdProcess.Header(0, 0, 0);
+    private EtcdGateway.Header header = new EtcdGateway.Header(0, 0, 0);
 
     @BeforeEach
-    void etcdIsInstalled() throws IOException {
-        assumeTrue(EtcdProcess.binary().isPresent(), "etcd is not on the PATH: install Debian's etcd-server");
+    void etcdIsInstalled() {
+        assumeTrue(EtcdProcess.isInstalled(), "etcd is missing: install Debian's etcd-server");
         peerPort = EtcdProcess.freePort();
     }
 
@@ -68,7 +69,7 @@ class EtcdConformanceTest {
         int segments = rewrite(original, rewritten.resolve("wal"));
         assertThat(segments).isGreaterThan(1);
 
-        try (EtcdProcess etcd = EtcdProcess.start(folder.resolve("rewritten"), peerPort)) {
+        try (EtcdGateway etcd = EtcdGateway.start(folder.resolve("rewritten"), peerPort)) {
             for (int i = 0; i < KEYS; i++) {
                 assertThat(etcd.get("key" + i)).isEqualTo("value" + i);
             }
@@ -84,7 +85,7 @@ class EtcdConformanceTest {
 
     private Path runAndKillEtcd() throws IOException, InterruptedException {
         Path data = folder.resolve("original");
-        try (EtcdProcess etcd = EtcdProcess.start(data, peerPort)) {
+        try (EtcdGateway etcd = EtcdGateway.start(data, peerPort)) {
             for (int i = 0; i < KEYS; i++) {
                 header = etcd.put("key" + i, "value" + i);
             }

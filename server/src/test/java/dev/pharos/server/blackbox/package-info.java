@@ -1,6 +1,6 @@
 /**
  * <b>What lives here.</b> Tests of a whole server with real clients and with misbehaving ones. Also the connection
- * ({@link dev.pharos.server.blackbox.Connection}) and the real etcd ({@link dev.pharos.server.blackbox.RealEtcd}) that
+ * ({@link dev.pharos.server.blackbox.Connection}) and the real etcd ({@link dev.pharos.testkit.etcd.EtcdProcess}) that
  * other tests of a whole server use.
  *
  * <p><b>Where it stands.</b> Outside the server: the tests use only its network interface.

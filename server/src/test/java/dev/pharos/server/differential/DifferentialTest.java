@@ -9,6 +9,7 @@ import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.differential.Step.Rpc;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesRequest;
@@ -52,11 +53,11 @@ final class DifferentialTest {
     void the_answers_are_those_of_a_real_etcd(@TempDir(factory = MemoryFolder.class) Path folder)
             throws IOException, InterruptedException {
         RealEtcd.assumeInstalled();
-        try (RealEtcd etcd = RealEtcd.start(folder);
+        try (EtcdProcess etcd = EtcdProcess.start(folder);
                 LocalCluster cluster = LocalCluster.start(folder.resolve("pharos"));
                 Server real = new Server(etcd.endpoint(), Generator.WATCH_STREAMS);
                 Server ours = new Server(cluster.endpoint(), Generator.WATCH_STREAMS)) {
-            Both both = new Both(ours, real, etcd.version());
+            Both both = new Both(ours, real, EtcdProcess.version());
             String[] seeds = SEEDS.split("-", -1);
             for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[seeds.length - 1]); seed++) {
                 run(seed, both);

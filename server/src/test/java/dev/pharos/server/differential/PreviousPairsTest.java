@@ -9,6 +9,7 @@ import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.differential.Step.Call;
 import dev.pharos.server.differential.Step.Rpc;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -35,7 +36,7 @@ final class PreviousPairsTest {
     void a_pair_that_was_compacted_is_left_out(@TempDir(factory = MemoryFolder.class) Path folder)
             throws IOException, InterruptedException {
         RealEtcd.assumeInstalled();
-        try (RealEtcd etcd = RealEtcd.start(folder);
+        try (EtcdProcess etcd = EtcdProcess.start(folder);
                 LocalCluster cluster = LocalCluster.start(folder.resolve("pharos"));
                 Server real = new Server(etcd.endpoint(), 2);
                 Server ours = new Server(cluster.endpoint(), 2)) {

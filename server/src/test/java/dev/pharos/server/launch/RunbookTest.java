@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.launch.ClusterScriptFolder.Row;
 import dev.pharos.server.launch.Launcher.Ended;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -191,7 +192,7 @@ class RunbookTest {
         needs_etcdctl();
         RealEtcd.assumeInstalled();
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder);
-                RealEtcd etcd = RealEtcd.start(folder)) {
+                EtcdProcess etcd = EtcdProcess.start(folder)) {
             String put = IntStream.range(0, KEYS)
                     .mapToObj(i -> "etcdctl --endpoints " + etcd.endpoint() + " put key" + i + " value" + i + "\n")
                     .reduce("", String::concat);
@@ -209,7 +210,7 @@ class RunbookTest {
     void move_back_to_etcd_while_clients_work() throws Exception {
         needs_etcdctl();
         RealEtcd.assumeInstalled();
-        Path program = Path.of(System.getProperty("pharos.etcd", "/usr/bin/etcd"));
+        Path program = EtcdProcess.program();
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder)) {
             scriptFolder.set("PATH", program.getParent() + ":/usr/bin:/bin");
             Assumptions.assumeTrue(
@@ -226,9 +227,9 @@ class RunbookTest {
     private static void moveBack(ClusterScriptFolder scriptFolder) throws IOException, InterruptedException {
         List<String> blocks = Runbook.cluster("Move back to etcd while clients work");
         assertThat(blocks).hasSize(2);
-        String client = "127.0.0.1:" + RealEtcd.freePort();
+        String client = "127.0.0.1:" + EtcdProcess.freePort();
         String start = blocks.get(0)
-                .replace("127.0.0.1:2380", "127.0.0.1:" + RealEtcd.freePort())
+                .replace("127.0.0.1:2380", "127.0.0.1:" + EtcdProcess.freePort())
                 .replace("127.0.0.1:2379", client);
         follow(scriptFolder, start + "echo $! >etcd-pid\n");
         ProcessHandle etcd = ProcessHandle.of(

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.embedded.LocalCluster;
-import java.io.File;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,7 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -55,7 +52,7 @@ final class RealEtcdScrapeTest {
     @Test
     void the_contract_lists_the_metrics_of_etcd_with_type_labels_and_buckets(@TempDir Path directory)
             throws IOException, InterruptedException {
-        assumeTrue(isInstalled(), "etcd is not installed");
+        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
         Map<String, MetricContract> contract = MetricContract.byName();
 
         scrape(directory).families().forEach((name, family) -> {
@@ -76,7 +73,7 @@ final class RealEtcdScrapeTest {
 
     @Test
     void a_new_member_has_all_series_of_a_new_etcd(@TempDir Path directory) throws IOException, InterruptedException {
-        assumeTrue(isInstalled(), "etcd is not installed");
+        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
         Set<String> etcd = series(scrape(Files.createDirectory(directory.resolve("etcd"))));
 
         try (LocalCluster cluster = LocalCluster.start(directory.resolve("pharos"), "--metrics=extensive")) {
@@ -109,34 +106,14 @@ final class RealEtcdScrapeTest {
         return sample.name() + labels;
     }
 
-    private static boolean isInstalled() {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
-                .anyMatch(directory -> new File(directory, "etcd").canExecute());
-    }
-
-    private Exposition scrape(Path directory) throws IOException, InterruptedException {
-        String clients = "http://127.0.0.1:" + freePort();
-        String peers = "http://127.0.0.1:" + freePort();
-        Process etcd = new ProcessBuilder(
-                        "etcd",
-                        "--data-dir=" + directory.resolve("data"),
-                        "--metrics=extensive",
-                        "--listen-client-urls=" + clients,
-                        "--advertise-client-urls=" + clients,
-                        "--listen-peer-urls=" + peers,
-                        "--initial-advertise-peer-urls=" + peers,
-                        "--initial-cluster=default=" + peers)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("output").toFile())
-                .start();
-        try {
-            return awaitLeader(etcd, URI.create(clients + "/metrics"));
-        } finally {
-            etcd.destroyForcibly().waitFor();
+    private Exposition scrape(Path directory) throws InterruptedException {
+        try (EtcdProcess etcd =
+                EtcdProcess.builder(directory).flags("--metrics=extensive").launch()) {
+            return awaitLeader(etcd, URI.create(etcd.clientUrl() + "/metrics"));
         }
     }
 
-    private Exposition awaitLeader(Process etcd, URI metrics) throws InterruptedException {
+    private Exposition awaitLeader(EtcdProcess etcd, URI metrics) throws InterruptedException {
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (true) {
             assertThat(etcd.isAlive()).as("etcd runs").isTrue();
@@ -151,12 +128,6 @@ final class RealEtcdScrapeTest {
                 // etcd doesn't listen yet.
                 Thread.onSpinWait();
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -17,6 +17,7 @@ import dev.pharos.raft.model.RaftMessage.VoteRequest;
 import dev.pharos.raft.model.VoteKind;
 import dev.pharos.server.Await;
 import dev.pharos.server.blackbox.RealEtcd;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,10 +33,10 @@ final class RealEtcdPeerTest {
 
     @Test
     void a_real_etcd_is_elected_and_replicates_to_this_member() throws Exception {
-        EtcdMember.assumeInstalled();
-        String clientUrl = "http://127.0.0.1:" + RealEtcd.freePort();
-        String etcdPeerUrl = "http://127.0.0.1:" + RealEtcd.freePort();
-        String localPeerUrl = "http://127.0.0.1:" + RealEtcd.freePort();
+        RealEtcd.assumeInstalled();
+        String clientUrl = EtcdProcess.freeUrl();
+        String etcdPeerUrl = EtcdProcess.freeUrl();
+        String localPeerUrl = EtcdProcess.freeUrl();
         long etcdId = ClusterIds.forInitialMember(List.of(etcdPeerUrl), "etcd-cluster");
         long localId = ClusterIds.forInitialMember(List.of(localPeerUrl), "etcd-cluster");
         long cluster = ClusterIds.forCluster(List.of(etcdId, localId));

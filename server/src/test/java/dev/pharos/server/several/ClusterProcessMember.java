@@ -101,7 +101,7 @@ final class ClusterProcessMember implements AutoCloseable {
         }
         connection.close();
         ServerSettings whole = how.withFlags("--name=" + name).withFlags(beginning.toArray(new String[0]));
-        process = program == Program.PHAROS ? new PharosProcess(whole) : new EtcdProcess(whole);
+        process = program == Program.PHAROS ? new PharosProcess(whole) : new EtcdMemberProcess(whole);
         isPaused = false;
         connection = connect();
     }

@@ -7,12 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeInfo;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest.DowngradeAction;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -34,13 +33,9 @@ class MixedDowngradeTest {
     private ProcessCluster cluster;
 
     @BeforeEach
-    void open(@TempDir(factory = MemoryFolder.class) Path folder) throws IOException {
+    void open(@TempDir(factory = MemoryFolder.class) Path folder) {
         RealEtcd.assumeInstalled();
-        Process asked = new ProcessBuilder(RealEtcd.program().toString(), "--version")
-                .redirectErrorStream(true)
-                .start();
-        String version = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assumeTrue(version.contains("etcd Version: 3.6."), "skipped: takes an etcd of 3.6 (-Dpharos.etcd=PROGRAM)");
+        assumeTrue(EtcdProcess.version().startsWith("3.6."), "skipped: takes an etcd of 3.6 (-Dpharos.etcd=PROGRAM)");
         cluster = new ProcessCluster(folder);
     }
 

@@ -1,34 +1,54 @@
 package dev.pharos.testkit.etcd;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a real etcd with one member as a separate process, on loopback and free ports. Data folder and addresses stay
- * the same when it is restarted. Only the thread that created it may start and stop it; any thread may read its
- * properties.
+ * Runs a member of a real etcd as a separate process. By default it is a cluster of its own, on loopback and free
+ * ports; {@link #builder} has the options. Data folder and addresses stay the same when it is restarted. Only the
+ * thread that created it may start and stop it; any thread may read its properties.
  */
 public final class EtcdProcess implements AutoCloseable {
     private static final Path PROGRAM = Path.of(System.getProperty("pharos.etcd", "/usr/bin/etcd"));
     private static final long TIMEOUT_SECONDS = 60;
-    private static final long LOOK_EVERY_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
+    private static final int HEALTH_TIMEOUT_MILLIS = 5_000;
+    private static final Pattern VERSION = Pattern.compile("etcd Version: (\\S+)");
 
     private final Path folder;
-    private final String endpoint = freeAddress();
-    private final String peerUrl = "http://" + freeAddress();
-    private @Nullable Process process;
+    private final String clientUrl;
+    private final List<String> command;
+    private volatile @Nullable Process process;
 
-    private EtcdProcess(Path folder) {
-        this.folder = folder;
+    private EtcdProcess(Builder builder) {
+        this.folder = builder.folder;
+        this.clientUrl = builder.clientUrl;
+        this.command = builder.command();
+    }
+
+    /**
+     * Begins to configure a member.
+     *
+     * @param folder for the log, and by default for the data; created if it is missing
+     */
+    public static Builder builder(Path folder) {
+        return new Builder(folder);
     }
 
     /** The path of the etcd program: the system property {@code pharos.etcd}, or else the one of Debian's package. */
@@ -40,6 +60,26 @@ public final class EtcdProcess implements AutoCloseable {
         return Files.isExecutable(PROGRAM);
     }
 
+    /** Returns the version of the program, such as {@code 3.4.23}. */
+    public static String version() {
+        try (InputStream out =
+                new ProcessBuilder(PROGRAM.toString(), "--version").start().getInputStream()) {
+            String text = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+            Matcher version = VERSION.matcher(text);
+            if (!version.find()) {
+                throw new IllegalStateException(PROGRAM + " printed no version: " + text);
+            }
+            return version.group(1);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Returns whether the program is release 3.6 or later. */
+    public static boolean isAtLeast36() {
+        return version().matches("3\\.([6-9]|[1-9][0-9])\\..*");
+    }
+
     /**
      * Starts etcd and waits until it serves requests.
      *
@@ -47,53 +87,49 @@ public final class EtcdProcess implements AutoCloseable {
      * @throws IllegalStateException if etcd doesn't serve requests within a minute
      */
     public static EtcdProcess start(Path folder) throws InterruptedException {
-        EtcdProcess etcd = new EtcdProcess(folder);
-        etcd.start();
-        return etcd;
+        return builder(folder).start();
     }
 
     /** Starts etcd again with the same data and addresses. Does nothing if it is running. */
     public void start() throws InterruptedException {
-        if (process != null) {
+        if (!isAlive()) {
+            launch();
+            awaitReady(this::isHealthy);
+        }
+    }
+
+    /** Like {@link #start()}, but doesn't wait until etcd serves requests. */
+    public void launch() {
+        if (isAlive()) {
             return;
         }
         try {
-            Process started = new ProcessBuilder(command())
+            Files.createDirectories(folder);
+            process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                     .start();
-            process = started;
-            awaitHealth(started);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
-        } catch (RuntimeException | InterruptedException failure) {
-            stop();
-            throw failure;
         }
     }
 
-    private List<String> command() {
-        return List.of(
-                PROGRAM.toString(),
-                "--data-dir=" + folder.resolve("data"),
-                "--logger=zap",
-                "--listen-client-urls=http://" + endpoint,
-                "--advertise-client-urls=http://" + endpoint,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster=default=" + peerUrl);
-    }
-
-    private Path log() {
-        return folder.resolve("etcd.log");
-    }
-
-    private void awaitHealth(Process started) throws InterruptedException {
+    /**
+     * Waits until a readiness check passes. Kills the process if the wait fails.
+     *
+     * @throws IllegalStateException with etcd's log, if the process ends or isn't ready within a minute
+     */
+    public void awaitReady(BooleanSupplier isReady) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-        while (!isHealthy()) {
-            if (started.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
-                throw new IllegalStateException("etcd does not serve, see " + log());
+        try {
+            while (!isReady.getAsBoolean()) {
+                if (process().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
+                    throw new IllegalStateException("etcd does not serve, see " + log() + ":\n" + logText());
+                }
             }
+        } catch (RuntimeException | InterruptedException failure) {
+            kill();
+            throw failure;
         }
     }
 
@@ -101,7 +137,8 @@ public final class EtcdProcess implements AutoCloseable {
     private boolean isHealthy() {
         try {
             HttpURLConnection connection = (HttpURLConnection)
-                    URI.create("http://" + endpoint + "/health").toURL().openConnection();
+                    URI.create(clientUrl + "/health").toURL().openConnection();
+            connection.setReadTimeout(HEALTH_TIMEOUT_MILLIS);
             return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException notYet) {
             return false;
@@ -110,25 +147,53 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** Stops the process and waits until it has ended. Does nothing if it isn't running. */
     public void stop() {
-        Process running = process;
-        if (running == null) {
-            return;
-        }
-        process = null;
+        Process running = process();
         running.destroy();
         try {
             if (!running.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                running.destroyForcibly();
+                kill();
             }
         } catch (InterruptedException interrupted) {
-            running.destroyForcibly();
+            kill();
             Thread.currentThread().interrupt();
         }
     }
 
+    /** Kills the process like {@code kill -9}, and waits until it has ended. */
+    public void kill() {
+        process().destroyForcibly().onExit().join();
+    }
+
+    public boolean isAlive() {
+        Process latest = process;
+        return latest != null && latest.isAlive();
+    }
+
+    /** The process that was started last, for its id and exit code. */
+    public Process process() {
+        return Objects.requireNonNull(process);
+    }
+
+    /** The file with the output of all runs. */
+    public Path log() {
+        return folder.resolve("etcd.log");
+    }
+
+    public String logText() {
+        try {
+            return new String(Files.readAllBytes(log()), StandardCharsets.UTF_8);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    public String clientUrl() {
+        return clientUrl;
+    }
+
     /** The address for clients, as {@code host:port}. */
     public String endpoint() {
-        return endpoint;
+        return URI.create(clientUrl).getAuthority();
     }
 
     @Override
@@ -136,11 +201,86 @@ public final class EtcdProcess implements AutoCloseable {
         stop();
     }
 
-    private static String freeAddress() {
+    /** Returns a loopback port that is free now. */
+    public static int freePort() {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
+            return socket.getLocalPort();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
+        }
+    }
+
+    /** Returns an HTTP URL with a {@link #freePort}. */
+    public static String freeUrl() {
+        return "http://127.0.0.1:" + freePort();
+    }
+
+    /** The data directory, URLs and flags of a member. */
+    public static final class Builder {
+        private final Path folder;
+        private final List<String> flags = new ArrayList<>();
+        private Path dataDir;
+        private String clientUrl = freeUrl();
+        private String peerUrl = freeUrl();
+
+        private Builder(Path folder) {
+            this.folder = folder;
+            this.dataDir = folder.resolve("data");
+        }
+
+        public Builder dataDir(Path directory) {
+            dataDir = directory;
+            return this;
+        }
+
+        public Builder clientUrl(String url) {
+            clientUrl = url;
+            return this;
+        }
+
+        public Builder peerUrl(String url) {
+            peerUrl = url;
+            return this;
+        }
+
+        /** Adds flags. With {@code --name}, the caller is responsible for {@code --initial-cluster}, too. */
+        public Builder flags(List<String> more) {
+            flags.addAll(more);
+            return this;
+        }
+
+        public Builder flags(String... more) {
+            return flags(List.of(more));
+        }
+
+        /** Starts the member and waits until {@code /health} reports success, which needs a quorum and no alarm. */
+        public EtcdProcess start() throws InterruptedException {
+            EtcdProcess etcd = new EtcdProcess(this);
+            etcd.start();
+            return etcd;
+        }
+
+        /** Starts the member without waiting, for example because it needs other members or requires TLS. */
+        public EtcdProcess launch() {
+            EtcdProcess etcd = new EtcdProcess(this);
+            etcd.launch();
+            return etcd;
+        }
+
+        private List<String> command() {
+            List<String> words = new ArrayList<>(List.of(
+                    PROGRAM.toString(),
+                    "--data-dir=" + dataDir,
+                    "--logger=zap",
+                    "--listen-client-urls=" + clientUrl,
+                    "--advertise-client-urls=" + clientUrl,
+                    "--listen-peer-urls=" + peerUrl,
+                    "--initial-advertise-peer-urls=" + peerUrl));
+            if (flags.stream().noneMatch(flag -> flag.startsWith("--name"))) {
+                words.add("--initial-cluster=default=" + peerUrl);
+            }
+            words.addAll(flags);
+            return words;
         }
     }
 }

@@ -1,49 +1,29 @@
 package dev.pharos.server.several;
 
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.chaos.ServerSettings;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The process of a real etcd. It is Debian's, or the program that the system property {@code pharos.etcd} names. */
-final class EtcdProcess implements MemberProcess {
+final class EtcdMemberProcess implements MemberProcess {
     private static final int TIMEOUT_SECONDS = 60;
 
     private final Process process;
     private final ServerSettings setting;
-    private final Path log;
+    private final EtcdProcess etcd;
 
-    EtcdProcess(ServerSettings setting) {
+    EtcdMemberProcess(ServerSettings setting) {
         this.setting = setting;
-        this.log = setting.folder().resolve("etcd.log");
-        String clients = "http://127.0.0.1:" + setting.ports().client();
-        String peers = setting.peerUrl();
-        List<String> command = new ArrayList<>(List.of(
-                RealEtcd.program().toString(),
-                "--data-dir=" + setting.dataDir(),
-                "--logger=zap",
-                "--listen-client-urls=" + clients,
-                "--advertise-client-urls=" + clients,
-                "--listen-peer-urls=" + peers,
-                "--initial-advertise-peer-urls=" + peers));
-        command.addAll(setting.flags());
-        try {
-            Files.createDirectories(setting.folder());
-            this.process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(Redirect.appendTo(log.toFile()))
-                    .start();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        this.etcd = EtcdProcess.builder(setting.folder())
+                .dataDir(setting.dataDir())
+                .clientUrl("http://127.0.0.1:" + setting.ports().client())
+                .peerUrl(setting.peerUrl())
+                .flags(setting.flags())
+                .launch();
+        this.process = etcd.process();
     }
 
     @Override
@@ -71,8 +51,7 @@ final class EtcdProcess implements MemberProcess {
 
     @Override
     public void kill9() {
-        process.destroyForcibly();
-        int unused = awaitEnd();
+        etcd.kill();
     }
 
     @Override
@@ -96,11 +75,7 @@ final class EtcdProcess implements MemberProcess {
 
     @Override
     public List<String> said() {
-        try {
-            return Files.readAllLines(log);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        return etcd.logText().lines().toList();
     }
 
     @Override
