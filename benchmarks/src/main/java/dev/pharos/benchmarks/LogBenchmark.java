@@ -1,5 +1,6 @@
 package dev.pharos.benchmarks;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryType;
 import dev.pharos.raft.model.HardState;
@@ -13,12 +14,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -68,14 +67,10 @@ public class LogBenchmark {
     }
 
     @TearDown(Level.Iteration)
-    public void delete() throws IOException {
+    public void delete() {
         if (storage != null && folder != null) {
             storage.close();
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            DurableDirectories.remove(folder);
         }
     }
 

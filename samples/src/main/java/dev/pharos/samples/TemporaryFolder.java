@@ -1,11 +1,10 @@
 package dev.pharos.samples;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** A temporary directory that is deleted, with its contents, when this is closed. */
 public record TemporaryFolder(Path path) implements AutoCloseable {
@@ -19,12 +18,6 @@ public record TemporaryFolder(Path path) implements AutoCloseable {
 
     @Override
     public void close() {
-        try (Stream<Path> files = Files.walk(path)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+        DurableDirectories.remove(path);
     }
 }

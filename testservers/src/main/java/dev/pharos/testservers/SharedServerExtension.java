@@ -1,12 +1,10 @@
 package dev.pharos.testservers;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterClassTemplateInvocationCallback;
 import org.junit.jupiter.api.extension.BeforeClassTemplateInvocationCallback;
@@ -62,22 +60,12 @@ final class SharedServerExtension
     }
 
     @Override
-    public void afterClassTemplateInvocation(ExtensionContext context) throws IOException {
+    public void afterClassTemplateInvocation(ExtensionContext context) {
         if (server != null) {
             server.stop();
         }
         if (directory != null) {
-            delete(directory);
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        List<Path> all;
-        try (Stream<Path> found = Files.walk(directory)) {
-            all = found.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : all) {
-            Files.delete(file);
+            DurableDirectories.remove(directory);
         }
     }
 }

@@ -6,7 +6,7 @@
  *
  * <p><b>Thread.</b> Servers are started and stopped by the thread that runs the tests.
  *
- * <p><b>May use.</b> {@code kvstore}'s local cluster, the testkit, JUnit.
+ * <p><b>May use.</b> {@code server}'s local cluster, the testkit, JUnit, {@code kvstore.datadir}.
  */
 @NullMarked
 package dev.pharos.testservers;

@@ -2,19 +2,18 @@ package dev.pharos.benchmarks.cluster;
 
 import dev.pharos.benchmarks.load.Endpoint;
 import dev.pharos.benchmarks.load.LoadException;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** A cluster of three member processes in one folder. Owned by the main thread. */
 final class ThreeMemberCluster implements AutoCloseable {
@@ -115,22 +114,10 @@ final class ThreeMemberCluster implements AutoCloseable {
                 process.stop();
             }
             for (int place = 0; place < SIZE; place++) {
-                delete(folder.resolve("m" + place));
+                DurableDirectories.remove(folder.resolve("m" + place));
             }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void delete(Path data) throws IOException {
-        if (Files.exists(data)) {
-            try (Stream<Path> files = Files.walk(data)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 }

@@ -6,7 +6,7 @@
  *
  * <p><b>Thread.</b> The main thread controls everything.
  *
- * <p><b>May use.</b> {@code load}, {@code wire}, gRPC, the JDK.
+ * <p><b>May use.</b> {@code load}, {@code wire}, gRPC, the JDK, {@code kvstore.datadir}.
  */
 @NullMarked
 package dev.pharos.benchmarks.cluster;

@@ -6,6 +6,7 @@ import dev.pharos.benchmarks.load.LoadException;
 import dev.pharos.benchmarks.load.RawMethods;
 import dev.pharos.benchmarks.load.Requests;
 import dev.pharos.benchmarks.load.Requests.ReadKind;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -165,17 +165,7 @@ final class RunningServer {
     /** Stops the server and deletes its data, but not its log. */
     void discard() throws InterruptedException {
         end(Ending.STOPPED);
-        Path data = folder.resolve("data");
-        if (!Files.exists(data)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+        DurableDirectories.remove(folder.resolve("data"));
     }
 
     enum Ending {

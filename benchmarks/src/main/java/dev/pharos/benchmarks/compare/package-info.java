@@ -13,7 +13,8 @@
  *
  * <p><b>Thread.</b> The main thread, one load after the other.
  *
- * <p><b>May use.</b> {@code load}, {@code wire}, {@code /usr/bin/h2load} where it is installed.
+ * <p><b>May use.</b> {@code load}, {@code wire}, {@code /usr/bin/h2load} where it is installed,
+ * {@code kvstore.datadir}.
  */
 @NullMarked
 package dev.pharos.benchmarks.compare;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
 import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testservers.FaultInjectingProxy;
@@ -12,7 +13,6 @@ import dev.pharos.wire.error.EtcdError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -69,7 +69,7 @@ final class WatchRecoveryTest {
             }
             recordingListener.await(Map.of("a", "lost", "b", "lost")::equals);
             cluster.member(0).stop();
-            delete(data);
+            DurableDirectories.remove(data);
             copy(backup, data);
             cluster.member(0).start();
             recordingListener.await(Map.of("a", "old")::equals);
@@ -93,7 +93,7 @@ final class WatchRecoveryTest {
         }
         proxy.block();
         cluster.member(0).stop();
-        delete(folder);
+        DurableDirectories.remove(folder);
         cluster.member(0).start(flags);
         while (direct.kv().withTimeout(Requests.TIMEOUT).put("a", "new").revision() < last + 3) {
             // Continue until the new history is longer than the old one.
@@ -138,14 +138,6 @@ final class WatchRecoveryTest {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(from.relativize(file)));
-            }
-        }
-    }
-
-    private static void delete(Path tree) throws IOException {
-        try (Stream<Path> files = Files.walk(tree)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
             }
         }
     }

@@ -12,13 +12,13 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -170,7 +170,7 @@ final class OutagesTest {
                 Queue<ServiceSnapshot> seen = new ConcurrentLinkedQueue<>();
                 view.addListener((before, after) -> seen.add(after));
                 cluster.member(0).stop();
-                delete(data);
+                DurableDirectories.remove(data);
                 copy(backup, data);
                 CompletableFuture<Void> lost = whenState(RegistrationState.LOST, b);
                 cluster.member(0).start();
@@ -213,15 +213,6 @@ final class OutagesTest {
         try (Stream<Path> all = Files.walk(from)) {
             for (Path path : all.toList()) {
                 Files.copy(path, to.resolve(from.relativize(path)));
-            }
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            List<Path> deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
-            for (Path path : deepestFirst) {
-                Files.delete(path);
             }
         }
     }

@@ -1,23 +1,19 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** Deletes directories, for tests that create many. */
 public final class Folders {
     private Folders() {}
 
     public static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> everything = Files.walk(folder)) {
-            for (Path one : everything.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(one);
-            }
+        try {
+            DurableDirectories.remove(folder);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -100,12 +100,8 @@ public final class TestServerProcess implements AutoCloseable {
 
     /** Deletes the files of a process that was killed during its warm-up. */
     private static void empty(Path scratch) throws IOException {
+        DurableDirectories.remove(scratch);
         Files.createDirectories(scratch);
-        try (Stream<Path> left = Files.walk(scratch)) {
-            for (Path file : left.skip(1).sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
     }
 
     private void read() {

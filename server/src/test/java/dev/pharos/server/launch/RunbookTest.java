@@ -2,6 +2,7 @@ package dev.pharos.server.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.launch.ClusterScriptFolder.Row;
 import dev.pharos.server.launch.Launcher.Ended;
@@ -11,11 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,20 +112,12 @@ class RunbookTest {
 
             String dead = scriptFolder.row("m2").id();
             follow(scriptFolder, "bin/pharos-cluster kill m2");
-            delete(scriptFolder.cluster().resolve("m2/data"));
+            DurableDirectories.remove(scriptFolder.cluster().resolve("m2/data"));
             follow(scriptFolder, Runbook.cluster("Replace a dead member"));
             assertHealthy(scriptFolder, "m1", "m2", "m3");
             assertThat(scriptFolder.row("m2").id()).isNotEqualTo(dead);
             assertFilled(scriptFolder, "m2");
             assertThat(scriptFolder.run("replace", "m2").err()).contains("only a dead member is replaced");
-        }
-    }
-
-    private static void delete(Path place) throws IOException {
-        try (Stream<Path> everything = Files.walk(place)) {
-            for (Path one : everything.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(one);
-            }
         }
     }
 
@@ -152,8 +143,8 @@ class RunbookTest {
             String id = scriptFolder.row("m1").id();
             assertThat(scriptFolder.run("alone", "m1").err()).contains("must be true");
             follow(scriptFolder, "bin/pharos-cluster kill m2 m3");
-            delete(scriptFolder.cluster().resolve("m2/data"));
-            delete(scriptFolder.cluster().resolve("m3/data"));
+            DurableDirectories.remove(scriptFolder.cluster().resolve("m2/data"));
+            DurableDirectories.remove(scriptFolder.cluster().resolve("m3/data"));
             follow(scriptFolder, Runbook.cluster("Lost quorum"));
             assertHealthy(scriptFolder, "m1", "m4", "m5");
             assertThat(scriptFolder.row("m1").id()).isEqualTo(id);

@@ -1,20 +1,18 @@
 package dev.pharos.etcdctl.etcdutl.datadir;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Creates files and directories atomically: under a temporary name first, then renamed and synced. */
 final class Folders {
@@ -67,21 +65,10 @@ final class Folders {
 
     /** Deletes a file or directory with its content, if it exists. */
     static void delete(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
+        try {
+         DurableDirectories.remove(directory);
+        } catch (UncheckedIOException failed) {
+         throw failed.getCause();
         }
-        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes about) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path each, @Nullable IOException failed) throws IOException {
-                Files.delete(each);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }
