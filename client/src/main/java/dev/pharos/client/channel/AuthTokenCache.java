@@ -1,6 +1,6 @@
 package dev.pharos.client.channel;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
@@ -56,7 +56,7 @@ final class AuthTokenCache {
     }
 
     private static Optional<String> emptyIfAuthDisabled(Throwable thrown) {
-        Throwable failure = Cause.of(thrown);
+        Throwable failure = Futures.unwrap(thrown);
         if (failure instanceof CallFailedException callFailure && callFailure.is(EtcdError.AUTH_NOT_ENABLED)) {
             return Optional.empty();
         }

@@ -1,6 +1,6 @@
 package dev.pharos.client.channel;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.failover.ActiveEndpoint;
 import dev.pharos.client.model.CallFailedException;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +56,7 @@ final class ConnectionAcquisition {
             if (token != null) {
                 result.complete(new AuthenticatedConnection(connection, token));
             } else if (!result.isDone()) {
-                onLoginFailed(Cause.of(failure));
+                onLoginFailed(Futures.unwrap(failure));
             }
         });
     }

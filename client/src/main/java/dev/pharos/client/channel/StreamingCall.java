@@ -1,7 +1,7 @@
 package dev.pharos.client.channel;
 
 import dev.pharos.client.channel.ConnectionAcquisition.AuthenticatedConnection;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
 import dev.pharos.client.model.CallFailedException;
@@ -77,7 +77,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
                     listener.onStart();
                 }
             } else if (failure != null) {
-                onAcquisitionFailed(Cause.of(failure));
+                onAcquisitionFailed(Futures.unwrap(failure));
             }
         });
     }

@@ -2,7 +2,7 @@ package dev.pharos.client.channel;
 
 import com.google.protobuf.MessageLite;
 import dev.pharos.client.channel.ConnectionAcquisition.AuthenticatedConnection;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.failover.FailoverContext;
 import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
@@ -89,7 +89,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             if (acquired != null) {
                 send(acquired);
             } else if (failure != null) {
-                fail(Cause.of(failure));
+                fail(Futures.unwrap(failure));
             }
         });
     }
@@ -120,7 +120,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             channel.transportMetrics().recordRetry();
             latest = null;
             long delayMillis = backoff.nextMillisWithJitter(ClusterChannel.RANDOM);
-channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS);
+            channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS);
         } else {
             end(failed, status, kind);
         }

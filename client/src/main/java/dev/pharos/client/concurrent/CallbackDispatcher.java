@@ -31,7 +31,7 @@ public final class CallbackDispatcher {
                     }
                 },
                 executor);
-        return Cancellation.propagate(source, dispatched);
+        return Futures.propagateCancellation(source, dispatched);
     }
 
     /** Returns an executor that runs its tasks one after the other, in the order of submission. */

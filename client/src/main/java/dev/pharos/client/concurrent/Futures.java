@@ -6,13 +6,14 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Blocking access to futures, for platform and virtual threads. */
+/** Waits for futures on platform and virtual threads, unwraps their failures, and propagates their cancellation. */
 public final class Futures {
     private Futures() {}
 
@@ -83,5 +84,27 @@ public final class Futures {
             return failure.rethrown();
         }
         return cause instanceof RuntimeException plain ? plain : new IllegalStateException(cause);
+    }
+
+    /** Returns the original failure without the {@link CompletionException} that stages wrap around it. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    /** Cancels the source when the derived future is cancelled, and returns the derived one. */
+    // The ignored future is the last stage of its chain.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public static <A> CompletableFuture<A> propagateCancellation(
+            CompletableFuture<?> source, CompletableFuture<A> derived) {
+        derived.whenComplete((value, failure) -> {
+            if (derived.isCancelled()) {
+                source.cancel(false);
+            }
+        });
+        return derived;
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.client.kv;
 
 import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Cancellation;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
@@ -111,11 +111,11 @@ public final class AsyncKv {
         CompactionRequest request =
                 CompactionRequest.newBuilder().setRevision(revision).build();
         CompletableFuture<?> response = rpc.compact(request, timeout);
-        return Cancellation.propagate(response, response.thenApply(done -> null));
+        return Futures.propagateCancellation(response, response.thenApply(done -> null));
     }
 
     private static <M, A> CompletableFuture<A> map(CompletableFuture<M> response, Function<M, A> mapper) {
-        return Cancellation.propagate(response, response.thenApply(mapper));
+        return Futures.propagateCancellation(response, response.thenApply(mapper));
     }
 
     List<Endpoint> endpoints() {

@@ -1,7 +1,7 @@
 package dev.pharos.client.lease;
 
 import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Cancellation;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Namespace;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
@@ -146,7 +146,7 @@ public final class AsyncLeases {
     }
 
     private <M, A> CompletableFuture<A> map(CompletableFuture<M> response, Function<M, A> mapper) {
-        return dispatcher.dispatch(Cancellation.propagate(response, response.thenApply(mapper)));
+        return dispatcher.dispatch(Futures.propagateCancellation(response, response.thenApply(mapper)));
     }
 
     /** Undoes a result that arrives after the future was cancelled. */

@@ -2,8 +2,7 @@ package dev.pharos.client.lease;
 
 import dev.pharos.client.channel.ClusterChannel;
 import dev.pharos.client.channel.RpcRequest;
-import dev.pharos.client.concurrent.Cancellation;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -61,24 +60,24 @@ public final class LeaseRpc {
     /** Renews a lease once. A response with TTL 0 means that the lease doesn't exist. */
     public CompletableFuture<LeaseKeepAliveResponse> renew(long lease, Duration timeout) {
         CompletableFuture<RenewalResult> response = renewOnce(lease, timeout);
-        return Cancellation.propagate(response, response.thenApply(RenewalResult::message));
+        return Futures.propagateCancellation(response, response.thenApply(RenewalResult::message));
     }
 
     /** Renews a lease once. After a timeout the exception describes what is wrong with each endpoint. */
     CompletableFuture<RenewalResult> renewOnce(long lease, Duration timeout) {
         CompletableFuture<RenewalResult> response = renewalService.renew(lease, timeout);
-        return Cancellation.propagate(
+        return Futures.propagateCancellation(
                 response, response.exceptionallyCompose(failure -> describeTimeout(failure, lease, timeout)));
     }
 
     private CompletableFuture<RenewalResult> describeTimeout(Throwable failure, long lease, Duration timeout) {
         String context = "renewal of lease " + Long.toHexString(lease);
-        if (Cause.of(failure) instanceof CallFailedException callFailure && callFailure.isTimeout()) {
+        if (Futures.unwrap(failure) instanceof CallFailedException callFailure && callFailure.isTimeout()) {
             return channel.describeEndpointFailures()
                     .thenCompose(endpointFailures -> CompletableFuture.failedFuture(
                             CallFailedException.timeout(callFailure.outcome(), timeout, endpointFailures)
                                     .withContext(context)));
         }
-        return CompletableFuture.failedFuture(Cause.of(failure));
+        return CompletableFuture.failedFuture(Futures.unwrap(failure));
     }
 }

@@ -1,6 +1,6 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -74,7 +74,7 @@ final class RangeSnapshotReader {
 
     /** Converts the failure of one of this class's futures. */
     static CallFailedException failure(Throwable thrown) {
-        Throwable cause = Cause.of(thrown);
+        Throwable cause = Futures.unwrap(thrown);
         return cause instanceof CallFailedException callFailure
                 ? callFailure
                 : CallFailedException.of(Status.fromThrowable(cause), Outcome.UNKNOWN);

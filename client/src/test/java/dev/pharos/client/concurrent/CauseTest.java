@@ -14,7 +14,7 @@ final class CauseTest {
         CompletableFuture<Object> failed = CompletableFuture.failedFuture(failure);
         CompletableFuture<Throwable> cause = new CompletableFuture<>();
         failed.thenApply(nothing -> nothing).copy().exceptionally(thrown -> {
-            cause.complete(Cause.of(new CompletionException(thrown)));
+            cause.complete(Futures.unwrap(new CompletionException(thrown)));
             return null;
         });
         assertThat(cause).isCompletedWithValue(failure);
@@ -22,6 +22,6 @@ final class CauseTest {
 
     @Test
     void a_failure_without_wrapper_is_returned_unchanged() {
-        assertThat(Cause.of(failure)).isSameAs(failure);
+        assertThat(Futures.unwrap(failure)).isSameAs(failure);
     }
 }

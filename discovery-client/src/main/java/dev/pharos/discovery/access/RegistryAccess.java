@@ -1,7 +1,7 @@
 package dev.pharos.discovery.access;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -55,7 +55,7 @@ public final class RegistryAccess {
 
     /** @param permission the arguments of {@code etcdctl role grant-permission} */
     private DiscoveryException toDiscoveryException(Throwable failure, String action, String permission) {
-        Throwable cause = Cause.of(failure);
+        Throwable cause = Futures.unwrap(failure);
         Status.Code code = cause instanceof CallFailedException call ? call.code() : Status.Code.UNKNOWN;
         if (code == Status.Code.PERMISSION_DENIED) {
             String user = client.user().map(name -> "the user " + name).orElse("the user of this client");

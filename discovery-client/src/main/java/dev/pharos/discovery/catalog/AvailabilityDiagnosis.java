@@ -1,7 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.access.DiscoveryException;
 import dev.pharos.discovery.access.DiscoveryException.Reason;
@@ -149,7 +149,7 @@ final class AvailabilityDiagnosis {
     }
 
     private DiscoveryException registryFailure(Throwable failure) {
-        Throwable cause = Cause.of(failure);
+        Throwable cause = Futures.unwrap(failure);
         Reason reason = cause instanceof DiscoveryException known ? known.reason() : Reason.REGISTRY_UNREACHABLE;
         return new DiscoveryException(reason, service + " cannot be found: " + cause.getMessage(), cause);
     }

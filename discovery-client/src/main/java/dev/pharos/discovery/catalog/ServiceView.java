@@ -1,6 +1,5 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.client.concurrent.Cause;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.discovery.access.DiscoveryException;
@@ -113,7 +112,7 @@ public final class ServiceView implements AutoCloseable {
         });
         return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Cause.of(failure) instanceof TimeoutException ? diagnosis.timedOut(timeout) : failure));
+                        Futures.unwrap(failure) instanceof TimeoutException ? diagnosis.timedOut(timeout) : failure));
     }
 
     /**

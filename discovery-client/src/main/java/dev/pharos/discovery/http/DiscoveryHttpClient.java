@@ -1,6 +1,6 @@
 package dev.pharos.discovery.http;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
@@ -94,7 +94,7 @@ public final class DiscoveryHttpClient extends HttpClient {
             throw interruption;
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
-            throw withCallerTrace(cause == null ? failed : Cause.of(cause));
+            throw withCallerTrace(cause == null ? failed : Futures.unwrap(cause));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.http;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.InstancePool;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
@@ -63,7 +63,7 @@ final class FailoverExchange<T> {
             if (failure == null) {
                 sendToNext(() -> view.explain().thenAccept(this::failUnavailable));
             } else {
-                failUnavailable(Cause.of(failure));
+                failUnavailable(Futures.unwrap(failure));
             }
         });
         return result;
@@ -108,7 +108,7 @@ final class FailoverExchange<T> {
                 complete(response, pick);
             } else {
                 pick.failed();
-                failOver(Cause.of(failure));
+                failOver(Futures.unwrap(failure));
             }
         });
     }

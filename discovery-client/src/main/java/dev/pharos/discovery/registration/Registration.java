@@ -1,7 +1,6 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cause;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -223,9 +222,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.ID_TAKEN, problem()));
         }
         return access.checkWrite(keyName, CHECK_TIMEOUT)
-                .handle((done, failure) -> failure != null && Cause.of(failure) instanceof DiscoveryException known
-                        ? known
-                        : new DiscoveryException(Reason.REGISTRY_UNREACHABLE, unconfirmedMessage()));
+                .handle((done, failure) ->
+                        failure != null && Futures.unwrap(failure) instanceof DiscoveryException known
+                                ? known
+                                : new DiscoveryException(Reason.REGISTRY_UNREACHABLE, unconfirmedMessage()));
     }
 
     /** Whether another program has registered the same id; this registration then waits until that one is gone. */

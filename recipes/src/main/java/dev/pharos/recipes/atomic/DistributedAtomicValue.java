@@ -1,7 +1,6 @@
 package dev.pharos.recipes.atomic;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cancellation;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.client.model.CallFailedException;
@@ -115,7 +114,7 @@ public final class DistributedAtomicValue<T> {
     /** Asynchronous variant of {@link #updateAndGet}. A change that is cancelled before its turn isn't applied. */
     public CompletableFuture<T> updateAndGetAsync(T initial, UnaryOperator<T> change) {
         CompletableFuture<Optional<T>> updated = computeAsync(old -> Optional.of(change.apply(old.orElse(initial))));
-        return Cancellation.propagate(updated, updated.thenApply(Optional::orElseThrow));
+        return Futures.propagateCancellation(updated, updated.thenApply(Optional::orElseThrow));
     }
 
     /**
@@ -132,7 +131,7 @@ public final class DistributedAtomicValue<T> {
     public CompletableFuture<Optional<T>> computeAsync(UnaryOperator<Optional<T>> change) {
         CompletableFuture<Optional<Bytes>> updated =
                 batcher.apply(old -> change.apply(old.map(decoder)).map(encoder));
-        return Cancellation.propagate(updated, updated.thenApply(value -> value.map(decoder)));
+        return Futures.propagateCancellation(updated, updated.thenApply(value -> value.map(decoder)));
     }
 
     /** Deletes the value. */

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.barrier;
 
-import dev.pharos.client.concurrent.Cancellation;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
@@ -56,7 +56,7 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
     CompletableFuture<TxnResult> commitWithRetries(Txn txn) {
         CompletableFuture<RetryResult<TxnResult>> response =
                 RetryingCall.start(group.session().client(), () -> true, () -> commit(txn));
-        return Cancellation.propagate(response, response.thenApply(RetryResult::value));
+        return Futures.propagateCancellation(response, response.thenApply(RetryResult::value));
     }
 
     /** Sends the transaction once. A failure after the end of the lease is reported as its loss. */

@@ -1,8 +1,6 @@
 package dev.pharos.recipes.barrier;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cancellation;
-import dev.pharos.client.concurrent.Cause;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Put;
@@ -85,7 +83,7 @@ public final class DistributedBarrier {
         Txn hold = Txn.when(Compare.absent(key), Compare.absent(refusalKey)).then(put);
         return committer
                 .commitAtMostOnce(hold)
-                .exceptionallyCompose(failure -> Cause.of(failure) instanceof CallOutcomeUnknownException
+                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof CallOutcomeUnknownException
                         ? refuse(refusalKey)
                                 .thenCompose(refused -> holdAsync(put))
                                 .exceptionallyCompose(retryFailure -> CompletableFuture.failedFuture(failure))
@@ -121,7 +119,7 @@ public final class DistributedBarrier {
     /** Asynchronous variant of {@link #await}. */
     public CompletableFuture<Void> awaitAsync() {
         CompletableFuture<?> released = holder.awaitValueAsync(released());
-        return Cancellation.propagate(released, released.thenApply(nothing -> null));
+        return Futures.propagateCancellation(released, released.thenApply(nothing -> null));
     }
 
     /** The revision shows that the barrier was released and held again, even if the release itself isn't reported. */

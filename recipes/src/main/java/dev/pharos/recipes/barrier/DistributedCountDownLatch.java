@@ -1,7 +1,6 @@
 package dev.pharos.recipes.barrier;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cancellation;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
@@ -72,7 +71,7 @@ public final class DistributedCountDownLatch {
                     new IllegalStateException("the count of the latch " + key + " is not set; call trySetCount first"));
             return Optional.of(Math.max(0, before - 1));
         });
-        return Cancellation.propagate(counted, counted.thenApply(Optional::orElseThrow));
+        return Futures.propagateCancellation(counted, counted.thenApply(Optional::orElseThrow));
     }
 
     /** The remaining count; empty if it isn't set. */
@@ -93,7 +92,7 @@ public final class DistributedCountDownLatch {
     /** Asynchronous variant of {@link #await}. */
     public CompletableFuture<Void> awaitAsync() {
         CompletableFuture<?> zero = remaining.awaitValueAsync(DistributedCountDownLatch::isZero);
-        return Cancellation.propagate(zero, zero.thenApply(nothing -> null));
+        return Futures.propagateCancellation(zero, zero.thenApply(nothing -> null));
     }
 
     private static boolean isZero(Optional<VersionedValue<Long>> remaining) {

@@ -1,7 +1,6 @@
 package dev.pharos.recipes.cache;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cancellation;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.client.model.CallFailedException;
@@ -131,7 +130,7 @@ public final class PrefixCache implements AutoCloseable {
     public CompletableFuture<PrefixSnapshot> syncAsync() {
         long requestedAt = System.nanoTime();
         CompletableFuture<Long> synced = watcher.syncAsync();
-        return Cancellation.propagate(synced, synced.thenApply(revision -> setCurrentAt(requestedAt)));
+        return Futures.propagateCancellation(synced, synced.thenApply(revision -> setCurrentAt(requestedAt)));
     }
 
     /**

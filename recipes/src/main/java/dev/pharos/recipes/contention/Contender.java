@@ -1,6 +1,6 @@
 package dev.pharos.recipes.contention;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -78,7 +78,7 @@ final class Contender {
     }
 
     private void fail(Throwable reason) {
-        result.completeExceptionally(Cause.of(reason));
+        result.completeExceptionally(Futures.unwrap(reason));
     }
 
     /**

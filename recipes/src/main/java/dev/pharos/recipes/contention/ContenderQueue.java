@@ -1,6 +1,6 @@
 package dev.pharos.recipes.contention;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -126,7 +126,7 @@ public final class ContenderQueue {
         keys.commit(Txn.when(isEmpty).then(keys.puts(value))).whenComplete((response, failure) -> {
             if (failure != null) {
                 keys.release();
-                result.completeExceptionally(Cause.of(failure));
+                result.completeExceptionally(Futures.unwrap(failure));
             } else if (!response.succeeded()) {
                 keys.discard();
                 result.complete(Optional.empty());

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.election;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.recipes.contention.ContenderQueue;
 import dev.pharos.recipes.contention.HeadPosition;
 import dev.pharos.recipes.retry.RetryBackoff;
@@ -49,7 +49,7 @@ final class Campaign {
         elected.whenComplete((position, failure) -> first.cancel(false));
         first.whenComplete((position, failure) -> {
             if (failure != null) {
-                onFailure(Cause.of(failure));
+                onFailure(Futures.unwrap(failure));
             } else if (!elected.complete(position)) {
                 position.release();
             }

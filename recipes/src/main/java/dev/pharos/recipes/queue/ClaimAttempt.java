@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
@@ -56,7 +56,7 @@ final class ClaimAttempt {
         return context.kv()
                 .commit(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
                 .thenApply(result -> claimed(alternatives, result))
-                .exceptionallyCompose(failure -> Cause.of(failure) instanceof CallOutcomeUnknownException
+                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof CallOutcomeUnknownException
                         ? cancel().handle((ignored, cancelFailure) -> List.of())
                         : CompletableFuture.failedFuture(failure));
     }

@@ -1,6 +1,5 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.client.concurrent.Cause;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
@@ -187,10 +186,10 @@ public final class ClaimedItem implements AutoCloseable {
 
     private CompletableFuture<Void> releaseWith(Operation... operations) {
         return endClaim(Txn.of(operations)).handle((isApplied, failure) -> {
-            if (failure == null || Cause.of(failure) instanceof ClaimLostException) {
+            if (failure == null || Futures.unwrap(failure) instanceof ClaimLostException) {
                 return null;
             }
-            throw new CompletionException(Cause.of(failure));
+            throw new CompletionException(Futures.unwrap(failure));
         });
     }
 

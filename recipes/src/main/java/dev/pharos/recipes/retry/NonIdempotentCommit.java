@@ -1,8 +1,7 @@
 package dev.pharos.recipes.retry;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cancellation;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
@@ -51,10 +50,10 @@ final class NonIdempotentCommit {
             return;
         }
         CompletableFuture<TxnResult> sent = client.kv().async().commit(txn);
-        Cancellation.propagate(sent, response);
+        Futures.propagateCancellation(sent, response);
         sent.whenComplete((result, failure) -> {
             if (failure != null) {
-                handleFailure(Cause.of(failure));
+                handleFailure(Futures.unwrap(failure));
             } else if (result.succeeded() || !ambiguous) {
                 response.complete(result);
             } else {
@@ -86,7 +85,7 @@ final class NonIdempotentCommit {
     private void findToken(Optional<TxnResult> refusal) {
         token.orElseThrow().findRevision(client).whenComplete((found, failure) -> {
             if (failure != null) {
-                handleFailure(Cause.of(failure));
+                handleFailure(Futures.unwrap(failure));
             } else if (found.isPresent()) {
                 response.complete(new TxnResult(found.get(), true, List.of()));
             } else {

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.retry;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.retry.ExponentialBackoff;
 import java.time.Duration;
@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Schedules the retries of one task, each at a random time within the delay of an {@link ExponentialBackoff}. The first attempts after a conflict are repeated without
- * a delay. Not thread-safe.
+ * Schedules the retries of one task, each at a random time within the delay of an {@link ExponentialBackoff}. The first
+ * attempts after a conflict are repeated without a delay. Not thread-safe.
  */
 public final class RetryBackoff {
     /** The number of retries without a delay after a conflict. */
@@ -20,12 +20,12 @@ public final class RetryBackoff {
     private static final Duration DELAY_AFTER_FAILURE = Duration.ofMillis(32);
 
     private static final Duration INITIAL_DELAY = Duration.ofMillis(2);
-private static final Duration MAX_DELAY = Duration.ofMillis(1 << 20);
+    private static final Duration MAX_DELAY = Duration.ofMillis(1 << 20);
     private static final long MAX_TRANSIENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long maxNanos;
     private final ExponentialBackoff backoff = new ExponentialBackoff(INITIAL_DELAY, MAX_DELAY);
-private int immediateRetriesLeft = IMMEDIATE_RETRIES;
+    private int immediateRetriesLeft = IMMEDIATE_RETRIES;
 
     public RetryBackoff(Duration maxDelay) {
         this.maxNanos = maxDelay.toNanos();
@@ -45,15 +45,15 @@ private int immediateRetriesLeft = IMMEDIATE_RETRIES;
      */
     public CompletableFuture<Void> after(Throwable failure) {
         immediateRetriesLeft = 0;
-backoff.skipTo(DELAY_AFTER_FAILURE);
-        boolean isTransient = Cause.of(failure) instanceof CallFailedException call && call.isTransient();
+        backoff.skipTo(DELAY_AFTER_FAILURE);
+        boolean isTransient = Futures.unwrap(failure) instanceof CallFailedException call && call.isTransient();
         return next(isTransient ? Math.min(maxNanos, MAX_TRANSIENT_NANOS) : maxNanos);
     }
 
     private CompletableFuture<Void> next(long max) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         if (immediateRetriesLeft > 0) {
-immediateRetriesLeft--;
+            immediateRetriesLeft--;
             end.complete(null);
             return end;
         }
@@ -65,6 +65,6 @@ immediateRetriesLeft--;
     /** Starts again with the shortest delay. */
     public void reset() {
         immediateRetriesLeft = IMMEDIATE_RETRIES;
-backoff.reset();
+        backoff.reset();
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.recipes.retry;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.CallOutcomeUnknownException;
@@ -70,7 +70,7 @@ public final class RetryingCall<A> {
             if (failure == null) {
                 result.complete(new RetryResult<>(value, ambiguous));
             } else {
-                handleFailure(Cause.of(failure));
+                handleFailure(Futures.unwrap(failure));
             }
         });
         if (result.isDone()) {

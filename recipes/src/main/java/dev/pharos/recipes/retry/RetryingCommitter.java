@@ -1,7 +1,7 @@
 package dev.pharos.recipes.retry;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cancellation;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallOutcomeUnknownException;
@@ -50,7 +50,7 @@ public final class RetryingCommitter {
     public CompletableFuture<TxnResult> commitIdempotent(Txn txn) {
         CompletableFuture<RetryResult<TxnResult>> committed = RetryingCall.start(
                 client, Timeouts.notExpired(TIMEOUT), () -> client.kv().async().commit(txn));
-        return Cancellation.propagate(committed, committed.thenApply(RetryResult::value));
+        return Futures.propagateCancellation(committed, committed.thenApply(RetryResult::value));
     }
 
     /**

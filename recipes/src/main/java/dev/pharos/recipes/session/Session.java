@@ -1,7 +1,7 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
@@ -177,10 +177,10 @@ public final class Session implements AutoCloseable {
             if (failure == null) {
                 backoff.reset();
                 onGranted(granted);
-            } else if (Cause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
+            } else if (Futures.unwrap(failure) instanceof CallFailedException call && call.isClientClosed()) {
                 close();
             } else if (!isClosed()) {
-                onRequestFailed(Cause.of(failure));
+                onRequestFailed(Futures.unwrap(failure));
                 backoff.after(failure)
                         .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor());
             }

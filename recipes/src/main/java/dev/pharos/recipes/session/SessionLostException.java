@@ -1,6 +1,6 @@
 package dev.pharos.recipes.session;
 
-import dev.pharos.client.concurrent.Cause;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 
@@ -21,7 +21,7 @@ public final class SessionLostException extends RuntimeException {
      * the lease, it is lost.
      */
     public static Throwable causeOf(Throwable failure) {
-        Throwable cause = Cause.of(failure);
+        Throwable cause = Futures.unwrap(failure);
         boolean isLeaseLost = cause instanceof CallFailedException call && call.is(EtcdError.LEASE_NOT_FOUND);
         return isLeaseLost ? new SessionLostException("the session's lease doesn't exist any more", cause) : cause;
     }
