@@ -34,7 +34,7 @@ public final class BackendSection {
     }
 
     private void take(String line) {
-        String word = Lines.firstWord(line, 0);
+        String word = LineScanner.firstWord(line, 0);
         if (word.equals("server")) {
             serverLines.add(line);
         } else {
@@ -74,7 +74,7 @@ public final class BackendSection {
     /** Returns the words of the last line that starts with this word, in the section itself or in its defaults. */
     private Optional<List<String>> last(String word) {
         return Stream.concat(inherited.stream(), others.stream())
-                .filter(line -> Lines.firstWord(line, 0).equals(word))
+                .filter(line -> LineScanner.firstWord(line, 0).equals(word))
                 .map(LineTokenizer::of)
                 .reduce((earlier, later) -> later);
     }
@@ -93,7 +93,7 @@ public final class BackendSection {
 
     private ServerLineOptions defaults() {
         return Stream.concat(inherited.stream(), others.stream())
-                .filter(line -> Lines.firstWord(line, 0).equals("default-server"))
+                .filter(line -> LineScanner.firstWord(line, 0).equals("default-server"))
                 .map(LineTokenizer::of)
                 .map(words -> words.subList(1, words.size()))
                 .reduce(ServerLineOptions.NONE, ServerLineOptions::with, (one, other) -> other);

@@ -35,9 +35,10 @@ public record Bind(
         List<Bind> binds = new ArrayList<>();
         // Almost all sections of a large configuration are backends, which have no addresses.
         for (String line : section.kind().equals("backend") ? List.<String>of() : section.lines()) {
-            List<String> words = Lines.firstWord(line, 0).equals(section.kind().equals("global") ? "stats" : "bind")
-                    ? LineTokenizer.of(line)
-                    : List.of();
+            List<String> words =
+                    LineScanner.firstWord(line, 0).equals(section.kind().equals("global") ? "stats" : "bind")
+                            ? LineTokenizer.of(line)
+                            : List.of();
             int place = section.kind().equals("global") ? 2 : 1;
             if (words.size() > place) {
                 List<String> options = words.subList(place + 1, words.size());

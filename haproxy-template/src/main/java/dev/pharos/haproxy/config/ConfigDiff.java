@@ -23,7 +23,7 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
     }
 
     public static ConfigDiff between(HaproxyConfig before, HaproxyConfig after) {
-        List<String> structure = SectionOrder.difference(before.sections(), after.sections());
+        List<String> structure = SectionListDiff.difference(before.sections(), after.sections());
         if (!structure.isEmpty()) {
             return new ConfigDiff(structure, List.of());
         }
@@ -38,7 +38,7 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
             if (now.isProxy()) {
                 compare(before.backend(place), after.backend(place), now.label(), elsewhere, servers);
             } else {
-                LineOrder.difference(old.lines(), now.lines())
+                OrderedLinesDiff.difference(old.lines(), now.lines())
                         .ifPresent(text -> elsewhere.add(now.label() + ": " + text));
             }
         }
@@ -47,8 +47,8 @@ public record ConfigDiff(List<String> elsewhere, List<ServerChange> servers) {
 
     private static void compare(
             BackendSection old, BackendSection now, String label, List<String> elsewhere, List<ServerChange> servers) {
-        LineOrder.difference(old.others(), now.others()).ifPresent(text -> elsewhere.add(label + ": " + text));
-        List<ServerChange> changes = ServerOrder.changes(old, now);
+        OrderedLinesDiff.difference(old.others(), now.others()).ifPresent(text -> elsewhere.add(label + ": " + text));
+        List<ServerChange> changes = ServerListDiff.changes(old, now);
         if (!changes.isEmpty() && !now.isPlain()) {
             elsewhere.add(
                     label + ": a server changed, and conditions or default-server lines stand between the servers");

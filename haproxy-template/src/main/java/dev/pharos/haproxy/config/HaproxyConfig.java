@@ -42,12 +42,12 @@ public final class HaproxyConfig {
         List<ConfigSection> sections = new ArrayList<>();
         int start = 0;
         List<String> header = List.of();
-        for (int at = 0; at < text.length(); at = Lines.after(text, at)) {
-            if (KINDS.contains(Lines.firstWord(text, at))) {
+        for (int at = 0; at < text.length(); at = LineScanner.after(text, at)) {
+            if (KINDS.contains(LineScanner.firstWord(text, at))) {
                 add(sections, new ConfigSection(text, start, at, header));
                 start = at;
                 header = LineTokenizer.of(
-                        text.substring(at, Lines.after(text, at)).strip());
+                        text.substring(at, LineScanner.after(text, at)).strip());
             }
         }
         add(sections, new ConfigSection(text, start, text.length(), header));

@@ -42,7 +42,7 @@ public final class ServerLineOptions {
         int next = 0;
         while (next < words.size()) {
             String word = words.get(next);
-            int end = Math.min(words.size(), next + 1 + ServerWords.values(word));
+            int end = Math.min(words.size(), next + 1 + ServerOptionArity.values(word));
             put(more, word, List.copyOf(words.subList(next + 1, end)));
             next = end;
         }

@@ -39,11 +39,11 @@ public final class DataDirCopy {
         }
 
         Path unfinishedMember() {
-            return Folders.unfinished(member());
+            return AtomicFiles.unfinished(member());
         }
 
         Path unfinishedWal() {
-            return walDir.map(Folders::unfinished).orElse(unfinishedMember().resolve(WAL));
+            return walDir.map(AtomicFiles::unfinished).orElse(unfinishedMember().resolve(WAL));
         }
     }
 
@@ -77,8 +77,8 @@ public final class DataDirCopy {
         if (to.walDir().isPresent()) {
             requireUnused(to.walDir().get());
         }
-        Folders.delete(to.unfinishedMember());
-        Folders.delete(to.unfinishedWal());
+        AtomicFiles.delete(to.unfinishedMember());
+        AtomicFiles.delete(to.unfinishedWal());
         boolean done = false;
         try {
             copyAll();
@@ -86,14 +86,14 @@ public final class DataDirCopy {
         } finally {
             progress.clear();
             if (!done) {
-                Folders.delete(to.unfinishedMember());
-                Folders.delete(to.unfinishedWal());
+                AtomicFiles.delete(to.unfinishedMember());
+                AtomicFiles.delete(to.unfinishedWal());
             }
         }
     }
 
     private static void requireUnused(Path directory) throws IOException {
-        if (!Folders.isUnused(directory)) {
+        if (!AtomicFiles.isUnused(directory)) {
             throw ExitException.error(GoStrings.quote(directory.toString()) + " not empty or could not be read");
         }
     }
@@ -103,18 +103,18 @@ public final class DataDirCopy {
         totalBytes = bytes(from.member())
                 + (from.walDir().isPresent() ? bytes(from.walDir().get()) : 0);
         Path member = to.unfinishedMember();
-        Folders.create(member);
-        for (String name : Folders.names(from.member())) {
+        AtomicFiles.create(member);
+        for (String name : AtomicFiles.names(from.member())) {
             if (!name.equals(WAL)) {
                 copy(from.member().resolve(name), member.resolve(name));
             }
         }
         copy(from.walDir().orElse(from.member().resolve(WAL)), to.unfinishedWal());
-        Folders.sync(member);
+        AtomicFiles.sync(member);
         if (to.walDir().isPresent()) {
-            Folders.rename(to.unfinishedWal(), to.walDir().get());
+            AtomicFiles.rename(to.unfinishedWal(), to.walDir().get());
         }
-        Folders.rename(member, to.member());
+        AtomicFiles.rename(member, to.member());
     }
 
     private static long bytes(Path directory) throws IOException {
@@ -129,11 +129,11 @@ public final class DataDirCopy {
 
     private void copy(Path source, Path target) throws IOException {
         if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
-            Folders.create(target);
-            for (String name : Folders.names(source)) {
+            AtomicFiles.create(target);
+            for (String name : AtomicFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
             }
-            Folders.sync(target);
+            AtomicFiles.sync(target);
         } else if (Files.isRegularFile(source) && !source.endsWith(LOCK)) {
             copyFile(source, target);
         }

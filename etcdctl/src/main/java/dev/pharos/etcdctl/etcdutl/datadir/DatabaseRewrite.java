@@ -21,19 +21,19 @@ final class DatabaseRewrite {
      */
     static long run(Path database, Function<BoltDatabase, List<BucketRows>> content, ProgressLine progress)
             throws IOException {
-        Path unfinished = Folders.unfinished(database);
-        Folders.delete(unfinished);
+        Path unfinished = AtomicFiles.unfinished(database);
+        AtomicFiles.delete(unfinished);
         boolean done = false;
         try {
             long size = DatabaseFileReader.read(
                     database,
                     db -> write(new RowProgress(db, progress).watch(content.apply(db)), unfinished, progress));
-            Folders.rename(unfinished, database);
+            AtomicFiles.rename(unfinished, database);
             done = true;
             return size;
         } finally {
             if (!done) {
-                Folders.delete(unfinished);
+                AtomicFiles.delete(unfinished);
             }
         }
     }

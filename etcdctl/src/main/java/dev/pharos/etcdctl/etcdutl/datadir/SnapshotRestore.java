@@ -77,7 +77,7 @@ public final class SnapshotRestore {
     }
 
     private void requireUnusedDirectories() throws IOException {
-        if (!Folders.isUnused(options.dataDir())) {
+        if (!AtomicFiles.isUnused(options.dataDir())) {
             throw ExitException.error(
                     "data-dir " + GoStrings.quote(options.dataDir().toString()) + " not empty or could not be read");
         }
@@ -114,14 +114,14 @@ public final class SnapshotRestore {
 
     private void write(RestoredCluster cluster) throws IOException {
         Path snapshots = unfinishedMember().resolve("snap");
-        Folders.create(snapshots);
+        AtomicFiles.create(snapshots);
         DatabaseFileReader.read(snapshot, db -> {
             writeDatabase(db, cluster, snapshots.resolve("db"));
             return cluster;
         });
         RestoredLog.write(cluster, unfinishedWal(), snapshots);
-        Folders.sync(snapshots);
-        Folders.sync(unfinishedMember());
+        AtomicFiles.sync(snapshots);
+        AtomicFiles.sync(unfinishedMember());
     }
 
     private void writeDatabase(BoltDatabase db, RestoredCluster cluster, Path file) {
@@ -162,18 +162,18 @@ public final class SnapshotRestore {
     /** Renames the member directory last: without it, the target counts as empty. */
     private void renameToTarget() throws IOException {
         if (options.walDir().isPresent()) {
-            Folders.rename(unfinishedWal(), options.walDir().get());
+            AtomicFiles.rename(unfinishedWal(), options.walDir().get());
         }
         boolean done = false;
         try {
-            Folders.rename(unfinishedMember(), member());
+            AtomicFiles.rename(unfinishedMember(), member());
             done = true;
         } finally {
             if (!done && options.walDir().isPresent()) {
-                Folders.delete(options.walDir().get());
+                AtomicFiles.delete(options.walDir().get());
             }
         }
-        Folders.sync(options.dataDir().toAbsolutePath().resolveSibling("."));
+        AtomicFiles.sync(options.dataDir().toAbsolutePath().resolveSibling("."));
     }
 
     private Path member() {
@@ -181,18 +181,18 @@ public final class SnapshotRestore {
     }
 
     private Path unfinishedMember() {
-        return Folders.unfinished(member());
+        return AtomicFiles.unfinished(member());
     }
 
     private Path unfinishedWal() {
         return options.walDir()
-                .map(Folders::unfinished)
+                .map(AtomicFiles::unfinished)
                 .orElse(unfinishedMember().resolve("wal"));
     }
 
     private void deleteUnfinished() throws IOException {
-        Folders.delete(unfinishedMember());
-        Folders.delete(unfinishedWal());
+        AtomicFiles.delete(unfinishedMember());
+        AtomicFiles.delete(unfinishedWal());
     }
 
     private void log(String message) {

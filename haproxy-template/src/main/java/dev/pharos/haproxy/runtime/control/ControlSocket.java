@@ -60,7 +60,7 @@ public final class ControlSocket {
      * @param address the absolute path of a socket, or an address with a port
      */
     public static ControlSocket ofWorker(String address) {
-        return new ControlSocket(address, ControlAddress.of(address), Duration.ZERO);
+        return new ControlSocket(address, SocketAddressParser.of(address), Duration.ZERO);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class ControlSocket {
      * @param address the absolute path of a socket, or an address with a port
      */
     public static ControlSocket ofMaster(String address) {
-        return new ControlSocket(address, ControlAddress.of(address), ABSENCE_OF_MASTER);
+        return new ControlSocket(address, SocketAddressParser.of(address), ABSENCE_OF_MASTER);
     }
 
     /** Returns whether the socket accepts connections now. */

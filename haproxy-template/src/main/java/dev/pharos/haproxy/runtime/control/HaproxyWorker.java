@@ -63,7 +63,7 @@ public final class HaproxyWorker {
     }
 
     private List<String> send(List<String> line) throws IOException {
-        List<String> answers = Answers.split(socket.ask(String.join(";", line), TIMEOUT));
+        List<String> answers = ResponseSplitter.split(socket.ask(String.join(";", line), TIMEOUT));
         if (answers.size() != line.size()) {
             throw new IOException(socket + " gave " + answers.size() + " answers to " + line.size() + " commands");
         }

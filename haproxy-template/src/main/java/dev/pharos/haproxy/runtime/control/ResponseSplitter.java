@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Splits the response to a line with several commands. Each answer ends with an empty line, and contains none. */
-final class Answers {
-    private Answers() {}
+final class ResponseSplitter {
+    private ResponseSplitter() {}
 
     static List<String> split(String text) {
         List<String> answers = new ArrayList<>();

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Compares lists of lines whose order matters. */
-final class LineOrder {
-    private LineOrder() {}
+final class OrderedLinesDiff {
+    private OrderedLinesDiff() {}
 
     /** Describes the first difference; empty if there is none. */
     static Optional<String> difference(List<String> before, List<String> after) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /** Compares the lists of sections of two configurations. */
-final class SectionOrder {
-    private SectionOrder() {}
+final class SectionListDiff {
+    private SectionListDiff() {}
 
     static List<String> difference(List<ConfigSection> before, List<ConfigSection> after) {
         List<String> differences = new ArrayList<>();

@@ -6,10 +6,10 @@ import java.net.UnixDomainSocketAddress;
 import java.util.regex.Pattern;
 
 /** Parses the address of a socket in HAProxy's notation: {@code /run/haproxy.sock} or {@code 127.0.0.1:9999}. */
-final class ControlAddress {
+final class SocketAddressParser {
     private static final Pattern FAMILY = Pattern.compile("^(unix|ipv4|ipv6)@");
 
-    private ControlAddress() {}
+    private SocketAddressParser() {}
 
     static SocketAddress of(String text) {
         String plain = FAMILY.matcher(text).replaceFirst("");

@@ -15,11 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates files and directories atomically: under a temporary name first, then renamed and synced. */
-final class Folders {
+final class AtomicFiles {
     /** The end of temporary names. Files with such names are deleted, so no other program may use it. */
     private static final String UNFINISHED = ".etcdutl-unfinished";
 
-    private Folders() {}
+    private AtomicFiles() {}
 
     /** The temporary name of a file or directory. */
     static Path unfinished(Path target) {
@@ -66,9 +66,9 @@ final class Folders {
     /** Deletes a file or directory with its content, if it exists. */
     static void delete(Path directory) throws IOException {
         try {
-         DurableDirectories.remove(directory);
+            DurableDirectories.remove(directory);
         } catch (UncheckedIOException failed) {
-         throw failed.getCause();
+            throw failed.getCause();
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.pharos.haproxy.config;
 
 /** Finds lines in a text without splitting it. */
-final class Lines {
-    private Lines() {}
+final class LineScanner {
+    private LineScanner() {}
 
     /** Returns the start of the next line. */
     static int after(String text, int at) {

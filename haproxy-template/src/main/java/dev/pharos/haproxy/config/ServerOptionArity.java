@@ -3,7 +3,7 @@ package dev.pharos.haproxy.config;
 import java.util.Set;
 
 /** Knows how many values an option of a server has (HAProxy configuration manual, 5.2). */
-final class ServerWords {
+final class ServerOptionArity {
     private static final Set<String> ALONE = Set.of(
             "agent-check",
             "allow-0rtt",
@@ -37,7 +37,7 @@ final class ServerWords {
             "tlsv12",
             "tlsv13");
 
-    private ServerWords() {}
+    private ServerOptionArity() {}
 
     /** All others have one value; {@code usesrc} and {@code interface} count as separate options. */
     static int values(String word) {

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Compares the servers of a backend. Their order doesn't matter, and unchanged lines aren't parsed. */
-final class ServerOrder {
-    private ServerOrder() {}
+final class ServerListDiff {
+    private ServerListDiff() {}
 
     static List<ServerChange> changes(BackendSection before, BackendSection after) {
         Set<String> gone = new LinkedHashSet<>(before.serverLines());
