@@ -19,7 +19,7 @@ final class ArchitectureTest {
             .allow(PackageMap.ENTRANCE, "command");
 
     @Test
-    void the_generator_keeps_the_house_rules() {
+    void the_generator_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).pure("config").check();
     }
 }

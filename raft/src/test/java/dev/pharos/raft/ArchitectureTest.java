@@ -57,7 +57,7 @@ final class ArchitectureTest {
                     "storage");
 
     @Test
-    void raft_keeps_the_house_rules() {
+    void raft_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES)
                 .trusted("check")
                 .pure("model", "codec", "quorum", "log", "replication", "core")

@@ -76,7 +76,7 @@ final class FailureMessageTest {
     }
 
     @Test
-    void an_election_says_why_nobody_was_elected() {
+    void an_election_says_why_no_leader_was_elected() {
         assertExplained(() -> Election.of(session, "leader").campaign("x", SHORT), "leader");
     }
 

@@ -26,7 +26,7 @@ class WireArchitectureTest {
             .allow("dns");
 
     @Test
-    void the_wire_module_keeps_the_house_rules() {
+    void the_wire_module_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).check();
     }
 }

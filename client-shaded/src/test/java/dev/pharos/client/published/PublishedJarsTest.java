@@ -83,7 +83,7 @@ final class PublishedJarsTest {
     }
 
     @Test
-    void the_shaded_jar_has_nothing_that_others_could_have_too() throws IOException {
+    void the_shaded_jar_has_no_entries_that_could_clash() throws IOException {
         try (JarFile jar = new JarFile(SHADED.toFile())) {
             assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(entry -> entry.getName()))
                     .allMatch(name -> name.startsWith("dev/pharos/") || name.startsWith("META-INF/"))
@@ -96,12 +96,12 @@ final class PublishedJarsTest {
     }
 
     @Test
-    void the_shaded_jar_needs_no_other() throws IOException, InterruptedException {
+    void the_shaded_jar_needs_no_dependencies() throws IOException, InterruptedException {
         assertThat(run(List.of(), shaded())).isEqualTo("exit 0");
     }
 
     @Test
-    void the_shaded_jar_does_not_mind_old_libraries() throws IOException, InterruptedException {
+    void the_shaded_jar_works_with_old_libraries() throws IOException, InterruptedException {
         assertThat(run(old(""), shaded())).isEqualTo("exit 0");
     }
 

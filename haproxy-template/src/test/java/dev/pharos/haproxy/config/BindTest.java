@@ -25,7 +25,7 @@ final class BindTest {
     }
 
     @Test
-    void an_address_for_all_overlaps_each_single_one_of_its_kind() {
+    void a_wildcard_address_overlaps_every_address_of_its_family() {
         assertOverlap(":80", "*:80");
         assertOverlap(":80", "10.0.0.1:80");
         assertOverlap(":::80", "10.0.0.1:80");
@@ -35,7 +35,7 @@ final class BindTest {
     }
 
     @Test
-    void other_ports_addresses_and_interfaces_are_apart() {
+    void different_ports_addresses_and_interfaces_do_not_overlap() {
         assertApart("10.0.0.1:80", "10.0.0.2:80");
         assertApart(":80", ":81");
         assertOverlap(":8000-8010", "ipv4@127.0.0.1:8010");
@@ -45,13 +45,13 @@ final class BindTest {
     }
 
     @Test
-    void chance_decides_only_between_equal_addresses() {
+    void only_equal_addresses_are_ambiguous() {
         assertThat(bind(":80").isSameAs(bind("0.0.0.0:80"))).isTrue();
         assertThat(bind(":80").isSameAs(bind("10.0.0.1:80"))).isFalse();
     }
 
     @Test
-    void all_that_takes_connections_over_tcp_is_found() {
+    void all_tcp_listeners_are_found() {
         assertThat(binds("""
                         global
                             stats socket /run/haproxy.sock level admin

@@ -19,7 +19,7 @@ final class ConfigDiffTest {
             """;
 
     @Test
-    void servers_that_come_go_and_change_are_told_one_by_one() {
+    void added_removed_and_changed_servers_are_reported_individually() {
         String now = TEXT.replace("server a 10.0.0.1:80 check", "server a 10.0.0.9:80 check\n server d 10.0.0.4:80")
                 .replace("server c 10.0.0.3:80", "");
 
@@ -52,7 +52,7 @@ final class ConfigDiffTest {
     }
 
     @Test
-    void any_other_line_is_named() {
+    void other_changed_lines_are_reported() {
         assertThat(after("balance roundrobin", "balance leastconn").elsewhere())
                 .containsExactly("backend orders: `balance leastconn` was `balance roundrobin`");
         assertThat(after("maxconn 100", "maxconn 100\n    nbthread 2").elsewhere())
@@ -62,7 +62,7 @@ final class ConfigDiffTest {
     }
 
     @Test
-    void sections_that_come_and_go_are_named() {
+    void added_and_removed_sections_are_reported() {
         assertThat(after("backend users", "backend people").elsewhere())
                 .containsExactly("backend people is new", "backend users is gone");
         assertThat(after("backend users", "backend users from base").elsewhere())
@@ -70,7 +70,7 @@ final class ConfigDiffTest {
     }
 
     @Test
-    void a_server_whose_defaults_depend_on_its_place_is_a_difference_elsewhere() {
+    void a_server_whose_defaults_depend_on_its_position_is_not_a_plain_server_change() {
         String before = "backend a\n server a 10.0.0.1:80\n default-server check\n server b 10.0.0.2:80\n";
 
         assertThat(ConfigDiff.between(before, before.replace("0.2", "0.3")).elsewhere())

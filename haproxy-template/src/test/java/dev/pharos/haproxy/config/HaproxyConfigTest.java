@@ -59,7 +59,7 @@ final class HaproxyConfigTest {
     }
 
     @Test
-    void a_backend_tells_whether_it_can_do_with_one_more_server() {
+    void a_backend_reports_whether_a_server_can_be_added() {
         assertThat(isOpen("")).isTrue();
         assertThat(isOpen("balance random(2)")).isTrue();
         assertThat(isOpen("balance uri\nhash-type consistent")).isTrue();

@@ -14,7 +14,7 @@ final class ServerAddressTest {
         "[::1]:80, ::1, 80",
         "2001:db8::1:80, 2001:db8::1, 80"
     })
-    void an_address_of_numbers_needs_no_lookup(String word, String host, String port) {
+    void a_numeric_address_needs_no_lookup(String word, String host, String port) {
         ServerAddress address = ServerAddress.of(word);
 
         assertThat(address).isEqualTo(new ServerAddress(host, port));
@@ -23,7 +23,7 @@ final class ServerAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"web.example:80", "10.0.0.1", "10.0.0.1:+1", "/run/app.sock", "${HOST}:80"})
-    void anything_else_is_for_haproxy_to_find_out(String word) {
+    void other_addresses_are_left_for_haproxy_to_resolve(String word) {
         assertThat(ServerAddress.of(word).isLiteral()).isFalse();
     }
 }

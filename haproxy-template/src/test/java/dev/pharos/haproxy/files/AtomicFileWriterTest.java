@@ -29,7 +29,7 @@ final class AtomicFileWriterTest {
     }
 
     @Test
-    void if_one_file_cannot_be_placed_the_others_are_as_before() throws IOException {
+    void if_one_file_cannot_be_written_the_others_stay_unchanged() throws IOException {
         Path first = Files.writeString(folder.resolve("first"), "old");
         Path second = Files.writeString(folder.resolve("second"), "old");
         Path impossible = Files.createDirectory(folder.resolve("third"));

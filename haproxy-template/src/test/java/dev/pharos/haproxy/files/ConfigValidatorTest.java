@@ -28,14 +28,14 @@ final class ConfigValidatorTest {
     }
 
     @Test
-    void a_refusal_has_the_words_of_the_program() throws Exception {
+    void a_rejection_includes_the_output_of_the_validator() throws Exception {
         assertThat(judge("echo bad >&2; exit 1")).isEqualTo(new CommandResult(false, "bad"));
         assertThat(judge("")).isEqualTo(new CommandResult(true, ""));
         assertThat(judge("no-such-program {file}").words()).endsWith("not found; install it, or give its full path");
     }
 
     @Test
-    void a_program_that_does_not_end_is_a_refusal() throws Exception {
+    void a_validator_timeout_is_a_rejection() throws Exception {
         CommandResult commandResult = new ShellCommand("sleep 100 & sleep 100", Duration.ofMillis(100)).run();
         assertThat(commandResult.isAccepted()).isFalse();
         assertThat(commandResult.words()).startsWith("did not end");

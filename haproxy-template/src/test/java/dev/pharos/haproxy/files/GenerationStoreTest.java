@@ -14,7 +14,7 @@ final class GenerationStoreTest {
     private Path folder;
 
     @Test
-    void the_last_ones_are_kept_with_all_that_is_known_of_them() throws IOException {
+    void the_latest_generations_are_kept_with_their_metadata() throws IOException {
         GenerationStore generationStore = new GenerationStore(folder, 2);
         for (int i = 1; i <= 4; i++) {
             generationStore.add(10 + i, "story " + i, List.of(new TextFile(Path.of("/a"), "text " + i)));
@@ -28,7 +28,7 @@ final class GenerationStoreTest {
     }
 
     @Test
-    void one_that_is_damaged_is_passed_over() throws IOException {
+    void a_damaged_generation_is_skipped() throws IOException {
         GenerationStore generationStore = new GenerationStore(folder, 5);
         generationStore.add(1, "good", List.of());
         Files.writeString(folder.resolve("000002"), "no folder");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class LineDiffTest {
     @Test
-    void what_changed_is_shown_with_lines_around_it() {
+    void changes_are_shown_with_context() {
         assertThat(LineDiff.show("a\nb\nc\nd\ne\nf\n", "a\nb\nc\nx\ne\nf\nz\n"))
                 .containsExactly("...", " b", " c", "-d", "+x", " e", " f", "+z");
         assertThat(LineDiff.show("a\n", "a\n")).isEmpty();
@@ -17,7 +17,7 @@ final class LineDiffTest {
     }
 
     @Test
-    void whatever_the_texts_what_is_shown_leads_from_one_to_the_other() {
+    void the_diff_of_any_two_texts_transforms_one_into_the_other() {
         Random chance = new Random(7);
         for (int i = 0; i < 500; i++) {
             String before = text(chance);

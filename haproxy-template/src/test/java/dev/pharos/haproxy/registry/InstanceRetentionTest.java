@@ -38,7 +38,7 @@ final class InstanceRetentionTest {
     }
 
     @Test
-    void who_said_that_he_leaves_is_believed() {
+    void an_instance_that_announced_its_shutdown_is_not_retained() {
         retention.judge(both, 0);
         retention.judge(
                 members(
@@ -50,7 +50,7 @@ final class InstanceRetentionTest {
     }
 
     @Test
-    void settings_can_ask_for_more_or_for_nothing() {
+    void settings_can_raise_or_disable_retention() {
         retention.judge(both.with(TestSnapshots.settings("minimum", "2")), 0);
         assertThat(retention
                         .judge(both.without("a").with(TestSnapshots.settings("minimum", "2")), 1)
@@ -63,7 +63,7 @@ final class InstanceRetentionTest {
     }
 
     @Test
-    void a_whole_service_keeps_its_settings_but_not_for_ever() {
+    void a_vanished_service_keeps_its_settings_for_a_limited_time() {
         retention.judge(both.with(TestSnapshots.settings("mode", "tcp")), 0);
         assertThat(retention.judge(ServiceSnapshot.EMPTY, 1).settings().get("mode"))
                 .contains("tcp");

@@ -41,7 +41,7 @@ final class ConflictsTest {
     }
 
     @Test
-    void who_asked_first_keeps_a_port_and_the_other_one_goes_without() {
+    void the_first_service_to_claim_a_port_keeps_it() {
         RegistrySnapshot snapshot = with(
                 with(RegistrySnapshot.EMPTY, "a", "port", "9000"),
                 "b",
@@ -63,7 +63,7 @@ final class ConflictsTest {
     }
 
     @Test
-    void what_the_configuration_binds_itself_is_no_service_s() {
+    void a_service_cannot_claim_a_port_that_the_configuration_binds() {
         RegistrySnapshot snapshot =
                 with(with(RegistrySnapshot.EMPTY, "a", "port", "8404"), "b", "port", "127.0.0.1:9999");
         RenderResult renderResult = renderer("socket", "ipv4@127.0.0.1:9999").render(snapshot);
@@ -72,7 +72,7 @@ final class ConflictsTest {
     }
 
     @Test
-    void a_configuration_that_shares_an_address_out_is_refused() throws Exception {
+    void a_configuration_with_ambiguous_binds_is_rejected() throws Exception {
         RenderResult renderResult = renderer("http", "127.0.0.1:8404").render(RegistrySnapshot.EMPTY);
         assertThat(renderResult.ambiguity().orElseThrow())
                 .contains("frontend stats binds 127.0.0.1:8404, and so does frontend http");
@@ -113,7 +113,7 @@ final class ConflictsTest {
     }
 
     @Test
-    void a_port_that_haproxy_could_not_bind_is_no_service_s() {
+    void a_service_cannot_claim_a_port_that_haproxy_could_not_bind() {
         TemplateRenderer renderer = renderer();
         Bind bind = HaproxyConfig.of("frontend x\n  bind :9000\n").binds().get(0);
         renderer.setUnavailablePorts(Map.of(bind, "in use"));
@@ -127,7 +127,7 @@ final class ConflictsTest {
     }
 
     @Test
-    void a_host_leads_to_the_service_that_named_it_first() {
+    void a_host_is_routed_to_the_service_that_claimed_it_first() {
         RegistrySnapshot snapshot = with(
                         with(RegistrySnapshot.EMPTY, "a", "hosts", "WWW.example, api"),
                         "b",

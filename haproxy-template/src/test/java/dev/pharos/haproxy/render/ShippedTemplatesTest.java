@@ -61,7 +61,7 @@ final class ShippedTemplatesTest {
             "5");
 
     @Test
-    void haproxy_takes_what_they_make_of_services_with_all_settings() throws Exception {
+    void haproxy_accepts_the_output_for_services_with_all_settings() throws Exception {
         RegistrySnapshot snapshot = RegistrySnapshot.EMPTY
                 .with("plain", members(instance("plain", "a", 80), instance("plain", "b c", 81)))
                 .with("database", members(instance("database", "a", 5432)).with(OF_DATABASE))
@@ -105,7 +105,7 @@ final class ShippedTemplatesTest {
     }
 
     @Test
-    void servers_of_other_zones_wait_until_there_are_none_in_the_own() throws Exception {
+    void servers_of_other_zones_are_backups_for_the_local_zone() throws Exception {
         ServiceInstance near = instance("plain", "near", 80);
         RegistrySnapshot snapshot = RegistrySnapshot.EMPTY.with(
                 "plain",

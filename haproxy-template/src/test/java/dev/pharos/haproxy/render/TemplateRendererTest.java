@@ -99,7 +99,7 @@ final class TemplateRendererTest {
     }
 
     @Test
-    void keys_that_nobody_follows_are_wanted_all_at_once() throws IOException {
+    void unwatched_keys_are_requested_together() throws IOException {
         RenderResult renderResult =
                 render("{{ key('x/y/z') }} {{ json(key('other/k')).broken }} {{ tree('t/') | length }}");
         assertThat(renderResult.isComplete()).isFalse();
@@ -107,7 +107,7 @@ final class TemplateRendererTest {
     }
 
     @Test
-    void an_unknown_name_is_an_error_with_its_place() {
+    void an_unknown_name_is_reported_with_its_location() {
         assertThatThrownBy(() -> text("first\n  {{ instances('orders')[0].zon }}\n"))
                 .isInstanceOfSatisfying(TemplateException.class, error -> {
                     assertThat(error.line()).isEqualTo(2);
@@ -120,7 +120,7 @@ final class TemplateRendererTest {
     }
 
     @Test
-    void what_fails_in_a_function_is_told_with_its_place() {
+    void an_error_in_a_function_is_reported_with_its_location() {
         assertThatThrownBy(() -> text("\n{{ key('config/zz') }}"))
                 .hasMessageContaining("list.txt:2:9: there is no key");
         assertThatThrownBy(() -> text("{% for a in %}")).hasMessageContaining("list.txt:1:");
@@ -128,7 +128,7 @@ final class TemplateRendererTest {
     }
 
     @Test
-    void a_mistake_in_a_block_is_told_with_the_file_of_the_block() throws IOException {
+    void an_error_in_a_block_is_reported_with_the_file_of_the_block() throws IOException {
         Files.writeString(folder.resolve("parent"), "one\ntwo\nthree {% block b %}{% endblock %}");
         assertThatThrownBy(() -> text("{% extends 'parent' %}\n{% block b %}{{ nosuch() }}{% endblock %}"))
                 .hasMessageContaining("list.txt:2:17: Function or Macro [nosuch]");
@@ -146,7 +146,7 @@ final class TemplateRendererTest {
     }
 
     @Test
-    void slots_are_more_than_instances_and_keep_their_places() throws IOException {
+    void slots_outnumber_instances_and_keep_their_positions() throws IOException {
         String template = "{% for s in slots('orders', 4) %}{{ s.free ? '-' : s.id }}{% endfor %}";
         assertThat(text(template)).hasSize(4).contains("a", "b", "-");
     }

@@ -58,7 +58,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void a_server_that_comes_gets_its_share_without_a_reload() throws Exception {
+    void an_added_server_gets_traffic_without_a_reload() throws Exception {
         ApplyResult applyResult = lead(BACKEND + a.line("") + b.line("weight 2"));
 
         assertThat(applyResult.method()).isEqualTo(Method.COMMANDS);
@@ -68,7 +68,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void how_failures_of_a_server_are_noticed_is_worth_no_reload() throws Exception {
+    void changed_failure_detection_options_need_no_reload() throws Exception {
         String watched = "check fastinter 100ms observe layer4 error-limit 2 on-error sudden-death";
         ApplyResult applyResult = lead(BACKEND + a.line(watched) + b.line(watched));
 
@@ -78,7 +78,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void a_server_that_goes_may_finish_what_it_has_begun() throws Exception {
+    void a_removed_server_finishes_its_requests() throws Exception {
         lead(BACKEND + a.line("") + b.line(""));
         lead(BACKEND + a.line("weight 0") + b.line(""));
         CompletableFuture<String> slow = getSlow();
@@ -168,7 +168,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void a_configuration_that_haproxy_refuses_leaves_the_old_one_at_work() throws Exception {
+    void a_rejected_configuration_leaves_the_old_one_running() throws Exception {
         ApplyResult applyResult = lead(BACKEND + a.line("") + "    nonsense\n");
 
         assertThat(applyResult.method()).isEqualTo(Method.FAILED);
@@ -190,7 +190,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void what_others_changed_is_found() throws Exception {
+    void external_changes_are_detected() throws Exception {
         HaproxyWorker worker = HaproxyWorker.at(ControlSocket.ofWorker(haproxy.stats()));
         worker.ask(List.of(
                 RuntimeCommand.ask("set server app/a weight 7"),
@@ -205,7 +205,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void a_reload_forgets_neither_the_dead_nor_what_the_file_says() throws Exception {
+    void a_reload_preserves_down_states_and_configured_values() throws Exception {
         int nobody = RealHaproxy.freePort();
         String dead = "    server dead 127.0.0.1:" + nobody + " check inter 1h fastinter 1h downinter 1h\n";
         lead(BACKEND + a.line("") + "    server dead 127.0.0.1:" + nobody + "\n");
@@ -223,7 +223,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void where_servers_must_stay_spare_ones_are_filled() throws Exception {
+    void static_mode_fills_spare_servers() throws Exception {
         String spare = "    server s%d 127.0.0.1:%d check %s\n";
         lead(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, 1, "disabled"));
         proxy.close();
@@ -263,7 +263,7 @@ final class RunningHaproxyTest {
     }
 
     @Test
-    void a_proxy_that_is_not_there_is_told_as_a_failure() throws Exception {
+    void an_unreachable_proxy_is_reported_as_a_failure() throws Exception {
         haproxy.close();
         proxy.close();
         proxy = RunningHaproxy.open(

@@ -9,7 +9,7 @@ final class ReloadRateLimiterTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void some_may_follow_each_other_with_a_gap_and_then_they_wait() {
+    void a_burst_of_spaced_reloads_is_allowed_and_further_ones_wait() {
         ReloadRateLimiter budget = new ReloadRateLimiter(2, Duration.ofSeconds(10), Duration.ofSeconds(1), 0);
         assertThat(budget.untilNext(0)).isZero();
         budget.take(0);

@@ -82,7 +82,7 @@ final class SynchronizerTest {
     }
 
     @Test
-    void where_nobody_knows_whose_a_port_is_only_the_newest_settings_are_held() throws Exception {
+    void only_the_newest_settings_are_held_if_the_owner_of_a_port_is_unknown() throws Exception {
         Path own = Files.writeString(folder.resolve("own.cfg"), """
                 {% for service in services() %}
                 listen port-of-{{ service.id }}

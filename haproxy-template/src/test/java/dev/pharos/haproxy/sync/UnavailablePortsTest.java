@@ -15,7 +15,7 @@ final class UnavailablePortsTest {
     private static final long GUESS = UnavailablePorts.GUESS.toNanos();
 
     @Test
-    void what_a_haproxy_of_others_may_be_able_to_bind_is_tried_again_after_a_while() {
+    void ports_that_an_external_haproxy_may_be_able_to_bind_are_retried_later() {
         UnavailablePorts ports = new UnavailablePorts(false);
         assertThat(ports.find(RUNNING, ELSEWHERE, 5)).hasSize(1);
         assertThat(ports.areFreeAgain(GUESS)).isFalse();
@@ -27,7 +27,7 @@ final class UnavailablePortsTest {
     }
 
     @Test
-    void a_haproxy_of_others_that_does_not_run_lacks_only_ports_that_are_in_use() throws IOException {
+    void a_stopped_external_haproxy_lacks_only_ports_that_are_in_use() throws IOException {
         UnavailablePorts ports = new UnavailablePorts(false);
         assertThat(ports.find("", ELSEWHERE, 0)).isEmpty();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -40,7 +40,7 @@ final class UnavailablePortsTest {
     }
 
     @Test
-    void what_this_program_cannot_bind_its_own_haproxy_cannot_either() {
+    void ports_that_this_process_cannot_bind_are_unavailable_to_its_child_haproxy() {
         UnavailablePorts ports = new UnavailablePorts(true);
         assertThat(ports.find("", ELSEWHERE, 0)).hasSize(1);
         assertThat(ports.areFreeAgain(2 * GUESS)).isFalse();

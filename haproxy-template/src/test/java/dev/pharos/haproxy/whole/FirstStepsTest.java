@@ -51,7 +51,7 @@ final class FirstStepsTest {
     }
 
     @Test
-    void a_template_of_the_page_brings_along_the_files_that_it_needs_and_waits_for_its_port() throws Exception {
+    void a_documented_template_creates_its_files_and_waits_for_its_port() throws Exception {
         RealHaproxy.assumeInstalled();
         ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         int port = taken.getLocalPort();
@@ -85,7 +85,7 @@ final class FirstStepsTest {
     }
 
     @Test
-    void a_registry_that_does_not_answer_is_named_with_what_to_do() {
+    void an_unreachable_registry_is_reported_with_advice() {
         String endpoint = "http://127.0.0.1:" + RealHaproxy.freePort();
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);

@@ -113,7 +113,7 @@ final class FollowTest {
     }
 
     @Test
-    void who_comes_gets_his_share_and_who_leaves_fails_nobody() throws Exception {
+    void new_instances_get_traffic_and_leaving_ones_fail_no_request() throws Exception {
         try (Registration first = discovery.register(offer(a))) {
             process.awaitServers(service, Set.of("a"));
             try (Traffic traffic = Traffic.start(process.port(), service, VISITORS)) {
@@ -130,7 +130,7 @@ final class FollowTest {
     }
 
     @Test
-    void a_service_that_says_goodbye_is_gone_as_a_whole() throws Exception {
+    void a_deregistered_service_is_removed_completely() throws Exception {
         Registration first = discovery.register(offer(a).drainTimeout(Duration.ofMinutes(1)));
         process.awaitServers(service, Set.of("a"));
         // It drains until HAProxy's update is acknowledged.
@@ -139,7 +139,7 @@ final class FollowTest {
     }
 
     @Test
-    void another_zone_helps_only_when_the_own_has_nobody() throws Exception {
+    void another_zone_is_used_only_when_the_local_one_has_no_instances() throws Exception {
         discovery.admin().updateSettings(service, old -> new ServiceSettings(Map.of("zone", "near")));
         try (Registration far = discovery.register(offer(b).withAttributes(InstanceAttributes.EMPTY.withZone("far")))) {
             Registration near = discovery.register(offer(a).withAttributes(InstanceAttributes.EMPTY.withZone("near")));
@@ -154,7 +154,7 @@ final class FollowTest {
     }
 
     @Test
-    void an_operator_drains_one_and_shifts_weights() throws Exception {
+    void an_operator_drains_an_instance_and_shifts_weights() throws Exception {
         try (Registration first = discovery.register(offer(a));
                 Registration second = discovery.register(offer(b));
                 Traffic traffic = traffic(Set.of("a", "b"))) {
@@ -172,7 +172,7 @@ final class FollowTest {
     }
 
     @Test
-    void who_dies_is_found_dead_and_takes_along_what_he_had_begun() throws Exception {
+    void a_crashed_instance_is_detected_and_fails_only_its_requests_in_flight() throws Exception {
         try (Registration first = discovery.register(offer(a));
                 Registration second = discovery.register(offer(b));
                 Traffic traffic = traffic(Set.of("a", "b"))) {
@@ -211,7 +211,7 @@ final class FollowTest {
     }
 
     @Test
-    void who_asked_first_for_a_port_keeps_it_wherever_it_is_looked_at() throws Exception {
+    void the_first_service_to_claim_a_port_keeps_it_in_every_generator() throws Exception {
         int port = RealHaproxy.freePort();
         String older = service + "-a";
         // The age of the settings doesn't count, only the order of the claims.
@@ -278,7 +278,7 @@ final class FollowTest {
     }
 
     @Test
-    void a_port_that_another_program_has_stops_nobody_else() throws Exception {
+    void a_port_in_use_does_not_block_other_services() throws Exception {
         String other = service + "-other";
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Registration first = discovery.register(offer(a))) {
@@ -296,7 +296,7 @@ final class FollowTest {
     }
 
     @Test
-    void a_host_that_nobody_knows_stops_nobody_else() throws Exception {
+    void an_unresolvable_host_does_not_block_other_services() throws Exception {
         String other = service + "-other";
         try (Registration lost = discovery.register(offer(b, other).withHost("no-such-host.invalid"));
                 Registration odd =
@@ -310,7 +310,7 @@ final class FollowTest {
     }
 
     @Test
-    void a_mistake_in_a_template_stops_nothing_but_news() throws Exception {
+    void a_template_error_only_blocks_updates() throws Exception {
         try (Registration first = discovery.register(offer(a));
                 Traffic traffic = traffic(Set.of("a"))) {
             Files.writeString(template, TEMPLATE + "{% block more %}\n{{ nonsense }}\n{% endblock %}\n");
@@ -343,7 +343,7 @@ final class FollowTest {
     }
 
     @Test
-    void commands_look_explain_and_go_back() throws Exception {
+    void commands_inspect_explain_and_roll_back() throws Exception {
         try (Registration first = discovery.register(offer(a))) {
             process.awaitServers(service, Set.of("a"));
             Registration second = discovery.register(offer(b));
@@ -375,7 +375,7 @@ final class FollowTest {
     }
 
     @Test
-    void any_program_can_have_its_files_made() throws Exception {
+    void files_can_be_generated_for_any_program() throws Exception {
         Path list = folder.resolve("list");
         Path from = Files.writeString(folder.resolve("list.txt"), """
                 {% for one in instances("%s") %}

@@ -108,7 +108,7 @@ final class OutageTest {
     }
 
     @Test
-    void the_registry_goes_and_comes_back() throws Exception {
+    void the_generator_survives_a_registry_outage() throws Exception {
         cluster.members().forEach(LocalServer::stop);
         traffic.awaitAnswers(50);
         process.close();
@@ -124,7 +124,7 @@ final class OutageTest {
     }
 
     @Test
-    void a_service_that_the_registry_has_lost_is_kept_over_every_start() throws Exception {
+    void a_service_that_the_registry_has_lost_is_retained_across_restarts() throws Exception {
         traffic.close();
         try (Client client = Client.connect(endpoints().split(","))) {
             offer(client, "alone", A);
@@ -218,7 +218,7 @@ final class OutageTest {
     }
 
     @Test
-    void the_generator_is_killed_and_its_successor_looks_after_haproxy_as_if_it_were_its_own() throws Exception {
+    void a_restarted_generator_adopts_the_running_haproxy() throws Exception {
         ControlSocket master = ControlSocket.ofMaster(process.master());
         process.kill();
         traffic.awaitAnswers(50);
@@ -234,7 +234,7 @@ final class OutageTest {
     }
 
     @Test
-    void somebody_else_reloads_haproxy_again_and_again() throws Exception {
+    void repeated_external_reloads_are_tolerated() throws Exception {
         ControlSocket master = ControlSocket.ofMaster(process.master());
         for (int weight = 1; weight <= 5; weight++) {
             discovery.admin().override(SERVICE, "a", InstanceOverride.weight(weight, "test"));

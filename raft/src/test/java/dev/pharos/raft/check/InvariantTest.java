@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class InvariantTest {
     @Test
-    void fact_that_holds_passes() {
+    void a_true_condition_passes() {
         assertThatCode(() -> {
                     Invariant.check(true, "fact");
                     Invariant.check(true, "fact", 1);
@@ -18,7 +18,7 @@ class InvariantTest {
     }
 
     @Test
-    void violation_names_the_fact_and_its_numbers() {
+    void a_violation_reports_the_condition_and_its_values() {
         assertThatThrownBy(() -> Invariant.check(false, "fact"))
                 .isInstanceOf(InvariantViolationException.class)
                 .hasMessage("fact");
@@ -27,7 +27,7 @@ class InvariantTest {
     }
 
     @Test
-    void first_caller_owns_and_every_other_thread_is_refused() {
+    void the_first_thread_becomes_the_owner_and_others_are_rejected() {
         OwnerThread owner = new OwnerThread("the thing");
         owner.check();
         owner.check();

@@ -63,7 +63,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void claims_of_huge_lengths_allocate_nothing() {
+    void huge_declared_lengths_allocate_nothing() {
         for (String bytes : List.of("22ffffffff07", "22ffffffffffffffffff01", "7affffffff0f", "22808080808080808001")) {
             assertThatThrownBy(() -> EntryCodec.read(reader(bytes)))
                     .isInstanceOf(MalformedRecordException.class)

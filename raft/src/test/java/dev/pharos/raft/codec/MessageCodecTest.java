@@ -102,7 +102,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void snapshot_travels_with_its_metadata() {
+    void snapshot_is_sent_with_its_metadata() {
         Snapshot snapshot = new Snapshot(new EntryId(2, 5), Membership.ofVoters(7), Payload.utf8("x"));
         same(
                 new InstallSnapshot(ENVELOPE, snapshot),
@@ -116,7 +116,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void context_of_a_read_travels_as_the_data_of_an_entry() {
+    void context_of_a_read_is_sent_as_the_data_of_an_entry() {
         Payload context = Payload.utf8("ab");
         String entry = "3a0a" + "080010001800" + "22026162";
         same(new ReadIndexRequest(ENVELOPE, context), "080f" + HEAD + NO_PLACE + entry + "4000" + TAIL);
@@ -124,7 +124,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void proposals_travel_as_entries_without_a_place() {
+    void proposals_are_encoded_as_entries_without_an_index() {
         List<Proposal> proposals =
                 List.of(Proposal.command(Payload.utf8("a")), new Proposal(EntryType.CHANGE, Payload.utf8("b")));
         same(
@@ -134,7 +134,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void types_of_one_member_alone_and_unknown_ones_are_nothing() {
+    void local_and_unknown_message_types_are_ignored() {
         for (int type : new int[] {0, 1, 10, 11, 12, 19, 20, 21, 22, 23, 24, 127}) {
             assertThat(read("08" + String.format("%02x", type) + HEAD))
                     .as("type %d", type)
@@ -149,14 +149,14 @@ class MessageCodecTest {
     }
 
     @Test
-    void messages_without_what_their_type_needs_are_malformed() {
+    void messages_without_required_fields_are_malformed() {
         for (String bytes : List.of("0807", "08074a0a12080a02280010001800", "080f", "080f3a003a00", "080f3a020801")) {
             assertThatThrownBy(() -> read(bytes)).as(bytes).isInstanceOf(MalformedRecordException.class);
         }
     }
 
     @Test
-    void random_messages_come_back() {
+    void random_messages_survive_a_round_trip() {
         RandomMessages messages = new RandomMessages(7);
         for (int i = 0; i < ROUNDS; i++) {
             RaftMessage message = messages.next(i);

@@ -66,7 +66,7 @@ class RaftCodecTest {
     }
 
     @Test
-    void one_plain_step_travels_in_the_older_encoding() {
+    void a_simple_change_uses_the_older_encoding() {
         Proposal proposal = MembershipChangeCodec.propose(
                 new MembershipChange(Transition.AUTO, List.of(new Step(StepKind.ADD_LEARNER, 9)), Payload.utf8("{}")));
         assertThat(proposal.type()).isEqualTo(EntryType.CHANGE);
@@ -74,7 +74,7 @@ class RaftCodecTest {
     }
 
     @Test
-    void everything_else_travels_in_the_newer_encoding() {
+    void other_changes_use_the_newer_encoding() {
         MembershipChange two = MembershipChange.of(new Step(StepKind.ADD_VOTER, 1), new Step(StepKind.REMOVE, 2));
         assertThat(MembershipChangeCodec.typeOf(two)).isEqualTo(EntryType.CHANGE_V2);
         assertThat(hex(MembershipChangeCodec.encode(EntryType.CHANGE_V2, two)))
@@ -119,7 +119,7 @@ class RaftCodecTest {
     }
 
     @Test
-    void random_values_come_back() {
+    void random_values_survive_a_round_trip() {
         RandomValues values = new RandomValues(1);
         for (int i = 0; i < ROUNDS; i++) {
             Entry entry = values.entry();

@@ -9,14 +9,14 @@ class CatchUpRateLimiterTest {
     private final CatchUpRateLimiter pace = new CatchUpRateLimiter(100, 10, 10_000);
 
     @Test
-    void it_fills_four_messages_a_tick_beside_a_light_load() {
+    void the_limit_is_four_messages_per_tick_under_light_load() {
         assertThat(pace.elapse(1, 10_000)).isEqualTo(400);
         assertThat(pace.elapse(1, 10_300)).isEqualTo(400 - 30);
         assertThat(pace.elapse(3, 11_000)).isEqualTo(3 * (400 - 91));
     }
 
     @Test
-    void it_is_a_quarter_more_than_is_committed_beside_a_heavy_one_in_bursts_too() {
+    void the_limit_is_a_quarter_above_the_commit_rate_under_heavy_or_bursty_load() {
         long committed = 10_000;
         for (int tick = 1; tick <= 100; tick++) {
             pace.elapse(1, committed);

@@ -79,7 +79,7 @@ class ElectionTest {
     }
 
     @Test
-    void member_that_hears_a_leader_ignores_campaigns_until_the_leader_is_silent() {
+    void member_that_hears_from_a_leader_ignores_campaigns_until_the_leader_is_silent() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.tick(CoreTestDriver.ELECTION_TICKS - 1);
         driver.core().step(IncomingMessages.voteRequest(3, 2, VoteKind.ELECTION, EntryId.ZERO));
@@ -96,7 +96,7 @@ class ElectionTest {
     }
 
     @Test
-    void member_that_was_restarted_holds_to_a_lease_it_may_have_forgotten() {
+    void restarted_member_respects_a_possible_leader_lease() {
         CoreTestDriver driver = EMPTY.with(CoreTestDriver.OPTIONS.with(new Reads(ReadMode.LEASE, 2, 10)))
                 .follower();
         driver.tick(CoreTestDriver.ELECTION_TICKS - 1);
@@ -110,7 +110,7 @@ class ElectionTest {
     }
 
     @Test
-    void pre_vote_binds_nobody_and_needs_no_disk() {
+    void pre_vote_is_not_binding_and_is_not_persisted() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).follower();
         driver.core().step(IncomingMessages.voteRequest(2, 1, VoteKind.PRE_VOTE, EntryId.ZERO));
         driver.core().step(IncomingMessages.voteRequest(3, 1, VoteKind.PRE_VOTE, EntryId.ZERO));
@@ -162,7 +162,7 @@ class ElectionTest {
     }
 
     @Test
-    void answers_of_another_phase_or_campaign_count_for_nothing() {
+    void answers_of_another_phase_or_campaign_are_ignored() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).in(3, 0, 0).follower();
         driver.core().campaign();
         driver.drain();
@@ -174,7 +174,7 @@ class ElectionTest {
     }
 
     @Test
-    void pre_candidate_that_cannot_win_goes_back() {
+    void pre_candidate_that_cannot_win_becomes_a_follower() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).follower();
         driver.core().campaign();
         driver.drain();
@@ -187,7 +187,7 @@ class ElectionTest {
     }
 
     @Test
-    void own_vote_counts_from_the_disk() {
+    void own_vote_counts_once_it_is_on_disk() {
         CoreTestDriver driver = EMPTY.with(Membership.ofVoters(1)).follower();
         driver.core().campaign();
         assertThat(driver.ready())
@@ -203,7 +203,7 @@ class ElectionTest {
     }
 
     @Test
-    void votes_of_the_others_can_win_before_the_own_is_on_disk() {
+    void candidate_can_win_before_its_own_vote_is_on_disk() {
         CoreTestDriver driver = EMPTY.follower();
         driver.core().campaign();
         assertThat(driver.ready().write()).isPresent();
@@ -214,7 +214,7 @@ class ElectionTest {
     }
 
     @Test
-    void elected_leader_spreads_an_empty_entry_while_its_own_disk_works() {
+    void new_leader_replicates_an_empty_entry_during_its_own_disk_write() {
         CoreTestDriver driver = EMPTY.in(1, 0, 0).holding(entry(1, 1)).follower();
         driver.core().campaign();
         driver.drain();
@@ -229,7 +229,7 @@ class ElectionTest {
     }
 
     @Test
-    void vote_given_twice_counts_once_and_strangers_and_learners_not_at_all() {
+    void duplicate_votes_and_votes_of_non_voters_do_not_count() {
         Membership five = Membership.of(MemberSet.of(1, 2, 3, 4, 5), MemberSet.of(6));
         CoreTestDriver driver = EMPTY.with(five).follower();
         driver.core().campaign();
@@ -318,7 +318,7 @@ class ElectionTest {
     }
 
     @Test
-    void told_to_campaign_it_skips_the_pre_vote() {
+    void leadership_transfer_skips_the_pre_vote() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).followerOfTwo();
         driver.core().step(new RaftMessage.TimeoutNow(IncomingMessages.envelope(2, 1)));
         assertThat(driver.ready())
@@ -341,7 +341,7 @@ class ElectionTest {
     }
 
     @Test
-    void message_to_somebody_else_or_from_itself_goes_no_further() {
+    void message_to_another_member_or_from_itself_is_dropped() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         RaftMessage astray = new RaftMessage.TimeoutNow(new Envelope(2, 3, 9));
         RaftMessage echo = new RaftMessage.TimeoutNow(new Envelope(1, 1, 9));
@@ -373,7 +373,7 @@ class ElectionTest {
     }
 
     @Test
-    void who_lost_its_leader_campaigns_as_soon_as_others_may_vote() {
+    void follower_that_lost_its_leader_campaigns_as_soon_as_others_may_vote() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).followerOfTwo(PATIENT);
         driver.core().unreachable(2);
         assertThat(roleAfter(driver, CoreTestDriver.ELECTION_TICKS)).isEqualTo(RoleName.FOLLOWER);
@@ -381,7 +381,7 @@ class ElectionTest {
     }
 
     @Test
-    void one_after_the_other_campaigns_when_the_leader_is_lost() {
+    void members_campaign_in_turn_when_the_leader_is_lost() {
         Membership five = Membership.ofVoters(1, 2, 3, 4, -5);
         assertThat(turnOf(3, five)).isEqualTo(1);
         assertThat(turnOf(4, five)).isEqualTo(2);
@@ -404,7 +404,7 @@ class ElectionTest {
     }
 
     @Test
-    void a_leader_that_is_heard_again_or_another_that_is_lost_hurries_nobody() {
+    void no_early_campaign_starts_if_the_leader_returns_or_another_member_is_lost() {
         CoreTestDriver driver = EMPTY.with(PRE_VOTE).followerOfTwo(PATIENT);
         driver.core().unreachable(3);
         assertThat(roleAfter(driver, 5)).isEqualTo(RoleName.FOLLOWER);

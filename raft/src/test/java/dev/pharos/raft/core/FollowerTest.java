@@ -68,14 +68,14 @@ class FollowerTest {
     }
 
     @Test
-    void append_that_brings_nothing_new_is_confirmed_at_once_by_a_clean_disk() {
+    void append_without_new_entries_is_confirmed_at_once_if_no_write_is_pending() {
         CoreTestDriver driver = EMPTY.holding(entry(1, 1)).followerOfTwo();
         driver.core().step(IncomingMessages.append(2, 1, EntryId.ZERO, 0, entry(1, 1)));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.now(ExpectedReady.accepted(2, 1, 1)));
     }
 
     @Test
-    void append_that_brings_nothing_new_waits_behind_a_write_under_way() {
+    void append_without_new_entries_waits_for_a_pending_write() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().step(IncomingMessages.append(2, 1, EntryId.ZERO, 0, entry(1, 1)));
         assertThat(driver.ready().write()).isPresent();
@@ -85,14 +85,14 @@ class FollowerTest {
     }
 
     @Test
-    void append_behind_a_gap_is_rejected_with_the_end_of_the_log_as_hint() {
+    void append_after_a_gap_is_rejected_with_the_end_of_the_log_as_hint() {
         CoreTestDriver driver = EMPTY.holding(entry(1, 1)).followerOfTwo();
         driver.core().step(IncomingMessages.append(2, 1, new EntryId(1, 5), 0, entry(1, 6)));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.now(ExpectedReady.rejected(2, 1, 5, new EntryId(1, 1))));
     }
 
     @Test
-    void append_behind_another_term_is_rejected_with_a_hint_that_skips_that_term() {
+    void append_after_another_term_is_rejected_with_a_hint_that_skips_that_term() {
         CoreTestDriver driver = EMPTY.in(4, 0, 0)
                 .holding(entry(1, 1), entry(1, 2), entry(3, 3), entry(3, 4), entry(3, 5))
                 .followerOfTwo();
@@ -205,7 +205,7 @@ class FollowerTest {
     }
 
     @Test
-    void leader_that_speaks_keeps_it_from_campaigning() {
+    void messages_from_the_leader_prevent_a_campaign() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         for (int i = 0; i < 5; i++) {
             driver.tick(CoreTestDriver.ELECTION_TICKS - 1);
@@ -216,7 +216,7 @@ class FollowerTest {
     }
 
     @Test
-    void member_that_was_held_up_reads_its_mail_before_it_campaigns() {
+    void paused_member_processes_its_messages_before_it_campaigns() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().elapse(100 * CoreTestDriver.ELECTION_TICKS);
         driver.core().step(IncomingMessages.heartbeat(2, 1, 0));
@@ -229,7 +229,7 @@ class FollowerTest {
     }
 
     @Test
-    void learner_and_stranger_never_campaign() {
+    void learner_and_non_member_never_campaign() {
         for (Membership membership : List.of(
                 Membership.of(MemberSet.of(2, 3), MemberSet.of(1)), Membership.ofVoters(2, 3), Membership.EMPTY)) {
             CoreTestDriver driver = EMPTY.with(membership).follower();
@@ -242,7 +242,7 @@ class FollowerTest {
     }
 
     @Test
-    void nobody_to_forward_to_is_said_at_once() {
+    void request_is_rejected_at_once_without_a_leader_to_forward_to() {
         CoreTestDriver driver = EMPTY.follower();
         assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Refused(RejectionReason.NO_LEADER));
         assertThat(driver.core().readIndex(Payload.utf8("r"))).contains(RejectionReason.NO_LEADER);
@@ -261,7 +261,7 @@ class FollowerTest {
     }
 
     @Test
-    void forwarded_proposal_goes_on_to_the_leader_but_never_back() {
+    void forwarded_proposal_is_passed_to_the_leader_but_never_back() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().step(IncomingMessages.forward(3, IncomingMessages.command("x")));
         assertThat(driver.ready())
@@ -272,7 +272,7 @@ class FollowerTest {
     }
 
     @Test
-    void read_is_asked_of_the_leader_and_released_by_its_answer() {
+    void read_is_forwarded_to_the_leader_and_released_by_its_answer() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         assertThat(driver.core().readIndex(Payload.utf8("r"))).isEmpty();
         assertThat(driver.ready())
@@ -283,7 +283,7 @@ class FollowerTest {
     }
 
     @Test
-    void wish_for_another_leader_goes_to_the_leader() {
+    void transfer_request_is_forwarded_to_the_leader() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().transferLeadership(3);
         assertThat(driver.ready()).isEqualTo(ExpectedReady.now(new RaftMessage.TransferLeader(new Envelope(3, 2, 1))));
@@ -292,14 +292,14 @@ class FollowerTest {
     }
 
     @Test
-    void wish_for_the_present_leader_has_come_true_already() {
+    void transfer_to_the_current_leader_does_nothing() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().transferLeadership(2);
         assertThat(driver.ready().isEmpty()).isTrue();
     }
 
     @Test
-    void entries_beyond_the_bound_of_what_is_not_applied_are_dropped_until_the_state_machine_is_further() {
+    void entries_over_the_apply_backlog_limit_are_dropped_until_the_state_machine_catches_up() {
         Entry two = IncomingMessages.entry(1, 2, "b");
         Entry three = IncomingMessages.entry(1, 3, "c");
         CoreTestDriver driver = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(1, 1, 1, 1, 1000, two.sizeBytes())))
@@ -325,7 +325,7 @@ class FollowerTest {
     }
 
     @Test
-    void bytes_under_way_to_the_state_machine_are_bounded() {
+    void bytes_in_flight_to_the_state_machine_are_bounded() {
         CoreTestDriver driver = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(1, 1, 1, 1, 1, 1000)))
                 .holding(entry(1, 1), entry(1, 2))
                 .followerOfTwo();

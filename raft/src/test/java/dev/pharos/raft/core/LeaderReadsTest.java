@@ -32,7 +32,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void read_joins_the_next_round_and_not_the_one_under_way() {
+    void read_joins_the_next_round_and_not_the_one_in_flight() {
         ask(driver, "a");
         driver.drain();
         ask(driver, "b");
@@ -81,7 +81,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void leader_alone_needs_nobody() {
+    void single_leader_confirms_reads_without_messages() {
         CoreTestDriver alone = EMPTY.with(Membership.ofVoters(1)).leader();
         ask(alone, "a");
         assertThat(alone.ready()).isEqualTo(ExpectedReady.grant("a", 1));
@@ -149,7 +149,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void leader_that_hands_over_has_given_up_its_lease_for_good() {
+    void leader_that_hands_over_has_given_up_its_lease_permanently() {
         CoreTestDriver lessee = EMPTY.with(LEASE).leader();
         lessee.tick(1);
         lessee.drain();
@@ -165,7 +165,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void lease_has_run_out_for_a_leader_that_was_held_up() {
+    void lease_expires_while_the_leader_is_paused() {
         CoreTestDriver lessee = EMPTY.with(LEASE).leader();
         lessee.tick(1);
         lessee.drain();

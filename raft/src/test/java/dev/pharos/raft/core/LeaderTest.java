@@ -29,7 +29,7 @@ class LeaderTest {
     private final CoreTestDriver driver = EMPTY.leader();
 
     @Test
-    void proposal_goes_to_the_others_while_the_own_disk_works() {
+    void proposal_is_replicated_during_the_local_disk_write() {
         assertThat(driver.propose("x")).isEqualTo(new ProposalOutcome.Appended(new EntryId(1, 2)));
         assertThat(driver.ready())
                 .isEqualTo(ExpectedReady.all(
@@ -41,7 +41,7 @@ class LeaderTest {
     }
 
     @Test
-    void a_stranger_who_claims_to_lead_is_ignored() {
+    void non_member_that_claims_to_lead_is_ignored() {
         RaftMessage claim = IncomingMessages.heartbeat(9, 1, 0);
         driver.core().step(claim);
         assertThat(driver.ready()).isEqualTo(ExpectedReady.told(new ImpossibleMessage(claim)));
@@ -49,7 +49,7 @@ class LeaderTest {
     }
 
     @Test
-    void proposals_between_two_readies_travel_in_one_append() {
+    void proposals_between_two_readies_are_sent_in_one_append() {
         driver.propose("x");
         driver.propose("y");
         assertThat(driver.ready().sendNow())
@@ -61,7 +61,7 @@ class LeaderTest {
     }
 
     @Test
-    void appends_are_sent_ahead_of_their_answers() {
+    void appends_are_pipelined() {
         driver.propose("x");
         driver.ready();
         driver.propose("y");
@@ -86,7 +86,7 @@ class LeaderTest {
     }
 
     @Test
-    void entry_is_committed_without_the_own_disk_but_applied_after_it() {
+    void entry_is_committed_without_the_local_disk_but_applied_after_it() {
         driver.propose("x");
         long write = driver.ready().write().orElseThrow().number();
         driver.core().step(IncomingMessages.accepted(2, 1, 2));
@@ -102,7 +102,7 @@ class LeaderTest {
     }
 
     @Test
-    void entry_of_an_older_term_is_committed_only_along_with_one_of_the_own() {
+    void entry_of_an_older_term_is_committed_only_with_one_of_the_current_term() {
         CoreTestDriver successor =
                 EMPTY.in(3, 0, 0).holding(entry(2, 1), entry(3, 2)).follower();
         successor.core().campaign();
@@ -125,7 +125,7 @@ class LeaderTest {
     }
 
     @Test
-    void rejected_append_is_followed_by_one_from_where_the_logs_can_meet() {
+    void rejected_append_is_followed_by_one_from_the_last_possible_match() {
         CoreTestDriver fresh = EMPTY.in(3, 0, 0)
                 .holding(entry(1, 1), entry(2, 2), entry(2, 3), entry(3, 4))
                 .follower();
@@ -142,7 +142,7 @@ class LeaderTest {
     }
 
     @Test
-    void large_append_is_split_and_the_window_bounds_what_is_under_way() {
+    void large_append_is_split_and_the_window_bounds_what_is_in_flight() {
         CoreTestDriver narrow = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(30, 2, 1000, 1000, 1000, 1000)))
                 .leader();
         for (String command : List.of("x", "y", "z")) {
@@ -195,7 +195,7 @@ class LeaderTest {
     }
 
     @Test
-    void leader_that_hears_no_majority_for_an_election_timeout_steps_down() {
+    void leader_that_hears_from_no_majority_for_an_election_timeout_steps_down() {
         driver.tick(CoreTestDriver.ELECTION_TICKS);
         driver.drain();
         assertThat(driver.core().status().role()).isEqualTo(RoleName.LEADER);
@@ -207,7 +207,7 @@ class LeaderTest {
     }
 
     @Test
-    void leader_that_hears_a_majority_stays() {
+    void leader_that_hears_from_a_majority_stays() {
         for (int i = 0; i < 5; i++) {
             driver.tick(CoreTestDriver.ELECTION_TICKS);
             driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
@@ -236,7 +236,7 @@ class LeaderTest {
     }
 
     @Test
-    void strangers_answers_are_ignored() {
+    void answers_of_non_members_are_ignored() {
         driver.propose("x");
         driver.drain();
         driver.core().step(IncomingMessages.accepted(9, 1, 2));
@@ -253,7 +253,7 @@ class LeaderTest {
     }
 
     @Test
-    void too_much_uncommitted_is_refused_until_some_of_it_is_committed() {
+    void proposals_over_the_uncommitted_limit_are_rejected_until_entries_commit() {
         CoreTestDriver narrow = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(1000, 10, 1000, 10, 1000, 1000)))
                 .leader();
         assertThat(narrow.propose("123456")).isInstanceOf(ProposalOutcome.Appended.class);
@@ -265,7 +265,7 @@ class LeaderTest {
     }
 
     @Test
-    void proposal_larger_than_the_bound_is_taken_when_nothing_else_is_under_way() {
+    void proposal_larger_than_the_bound_is_taken_when_nothing_else_is_in_flight() {
         CoreTestDriver narrow = EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(1000, 10, 1000, 10, 1000, 1000)))
                 .leader();
         assertThat(narrow.propose("12345678901234567890")).isInstanceOf(ProposalOutcome.Appended.class);
@@ -273,7 +273,7 @@ class LeaderTest {
     }
 
     @Test
-    void successor_that_has_everything_is_told_to_campaign_at_once() {
+    void up_to_date_successor_gets_timeout_now_at_once() {
         driver.core().transferLeadership(2);
         assertThat(driver.ready()).isEqualTo(ExpectedReady.now(new RaftMessage.TimeoutNow(ExpectedReady.to(2, 1))));
         assertThat(driver.core().peers().transferTarget()).isEqualTo(2);
@@ -281,7 +281,7 @@ class LeaderTest {
     }
 
     @Test
-    void successor_that_lags_is_told_when_it_has_caught_up() {
+    void lagging_successor_gets_timeout_now_after_it_catches_up() {
         driver.propose("x");
         driver.drain();
         driver.core().transferLeadership(2);
@@ -301,7 +301,7 @@ class LeaderTest {
     }
 
     @Test
-    void later_wish_for_a_successor_replaces_the_first() {
+    void later_transfer_request_replaces_the_first() {
         driver.core().transferLeadership(2);
         driver.drain();
         driver.core().step(new RaftMessage.TransferLeader(IncomingMessages.envelope(3, 1)));
@@ -314,7 +314,7 @@ class LeaderTest {
     }
 
     @Test
-    void nobody_hands_over_to_itself_a_stranger_or_a_learner() {
+    void leader_does_not_transfer_to_itself_a_non_member_or_a_learner() {
         driver.core().transferLeadership(1);
         driver.core().transferLeadership(9);
         driver.core()

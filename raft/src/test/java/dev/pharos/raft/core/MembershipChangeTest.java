@@ -47,7 +47,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void newcomer_is_sent_to_once_the_change_is_applied() {
+    void replication_to_a_new_member_starts_once_the_change_is_applied() {
         driver.propose(ADD_FOUR);
         commitAll();
         driver.core().membershipApplied(FOUR);
@@ -151,7 +151,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void nothing_is_let_in_behind_the_removal_of_the_leader() {
+    void proposals_are_rejected_after_the_removal_of_the_leader() {
         driver.propose(REMOVE_SELF);
         ProposalOutcome refused = new ProposalOutcome.Refused(RejectionReason.LEAVING);
         assertThat(driver.propose("x")).isEqualTo(refused);
@@ -161,7 +161,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void nothing_is_let_in_behind_an_inherited_removal_of_the_leader() {
+    void proposals_are_rejected_after_an_inherited_removal_of_the_leader() {
         CoreTestDriver fresh = EMPTY.in(1, 0, 0)
                 .holding(entry(1, 1), IncomingMessages.entry(1, 2, REMOVE_SELF))
                 .follower();
@@ -173,7 +173,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void removed_leader_tells_of_the_commit_and_steps_down() {
+    void removed_leader_announces_the_commit_and_steps_down() {
         driver.propose(REMOVE_SELF);
         driver.drain();
         driver.core().step(IncomingMessages.accepted(2, 1, 2));
@@ -197,7 +197,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void vetoed_removal_of_the_leader_lets_it_go_on() {
+    void leader_continues_if_its_removal_is_vetoed() {
         driver.propose(REMOVE_SELF);
         commitAll();
         driver.core().membershipApplied(CoreTestDriver.THREE);
@@ -216,7 +216,7 @@ class MembershipChangeTest {
     }
 
     @Test
-    void follower_takes_the_membership_it_is_told() {
+    void follower_adopts_the_applied_membership() {
         CoreTestDriver follower = EMPTY.followerOfTwo();
         follower.core().membershipApplied(FOUR);
         assertThat(follower.ready()).isEqualTo(ExpectedReady.told(new MembershipTaken(FOUR)));

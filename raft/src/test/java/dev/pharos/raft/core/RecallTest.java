@@ -42,7 +42,7 @@ class RecallTest {
     }
 
     @Test
-    void what_was_recalled_is_sent_and_the_rest_waits_for_the_answer_to_the_probe() {
+    void recalled_entries_are_sent_and_the_rest_waits_for_the_answer_to_the_probe() {
         driver.drain();
         driver.core().entriesRead(WANTED, List.of(TWO, THREE));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.now(ExpectedReady.append(3, 1, ONE, 4, TWO, THREE)));
@@ -52,7 +52,7 @@ class RecallTest {
     }
 
     @Test
-    void a_group_at_work_reads_no_more_in_a_tick_than_its_pace_allows() {
+    void a_busy_group_recalls_no_more_per_tick_than_the_rate_limit_allows() {
         CoreTestDriver slow = behind(EMPTY.with(CoreTestDriver.OPTIONS.with(new Flow(10, 9, 1000, 1000, 1000, 1000)))
                 .leader());
         slow.tick(1);
@@ -74,7 +74,7 @@ class RecallTest {
     }
 
     @Test
-    void what_the_member_does_not_want_any_more_is_dropped() {
+    void recalled_entries_that_the_member_no_longer_needs_are_dropped() {
         driver.drain();
         driver.core().step(IncomingMessages.accepted(3, 1, 2));
         driver.core().entriesRead(WANTED, List.of(TWO, THREE));
@@ -83,7 +83,7 @@ class RecallTest {
     }
 
     @Test
-    void what_an_earlier_term_asked_for_is_dropped() {
+    void entries_recalled_in_an_earlier_term_are_dropped() {
         driver.drain();
         driver.core().entriesRead(new DiskReadRequest(3, 0, WANTED.span()), List.of(TWO, THREE));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.NOTHING);
@@ -102,14 +102,14 @@ class RecallTest {
     }
 
     @Test
-    void a_disk_that_forgot_the_entries_is_not_asked_for_them() {
+    void entries_released_from_disk_are_not_recalled() {
         driver.core().diskStartsAt(3);
         driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
         assertThat(driver.ready().recalls()).isEmpty();
     }
 
     @Test
-    void the_log_is_needed_from_the_entry_that_the_last_of_those_wants_who_were_heard_lately() {
+    void the_log_is_retained_for_the_slowest_recently_active_member() {
         assertThat(driver.core().neededFrom()).hasValue(2);
         driver.core().step(IncomingMessages.accepted(3, 1, 3));
         assertThat(driver.core().neededFrom()).hasValue(4);

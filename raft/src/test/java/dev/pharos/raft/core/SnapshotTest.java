@@ -36,7 +36,7 @@ class SnapshotTest {
     }
 
     @Test
-    void entries_behind_a_snapshot_are_applied_after_it_is_restored() {
+    void entries_after_a_snapshot_are_applied_after_it_is_restored() {
         CoreTestDriver driver = EMPTY.in(2, 0, 0).followerOfTwo();
         driver.core().step(IncomingMessages.install(2, 2, TEN));
         driver.core().step(IncomingMessages.append(2, 2, TEN.at(), 11, entry(2, 11)));
@@ -103,7 +103,7 @@ class SnapshotTest {
     }
 
     @Test
-    void snapshot_from_a_term_nobody_was_in_is_impossible() {
+    void snapshot_with_an_impossible_term_is_rejected() {
         for (EntryId at : List.of(new EntryId(9, 10), new EntryId(-1, 10), new EntryId(2, -1))) {
             RaftMessage message = IncomingMessages.install(2, 2, new Snapshot(at, CoreTestDriver.THREE, Payload.EMPTY));
             CoreTestDriver driver = EMPTY.in(2, 0, 0).followerOfTwo();
@@ -127,7 +127,7 @@ class SnapshotTest {
     }
 
     @Test
-    void delivered_snapshot_is_followed_by_entries_once_the_member_speaks() {
+    void delivered_snapshot_is_followed_by_entries_once_the_member_responds() {
         CoreTestDriver driver = compactedLeader();
         driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
         driver.drain();
@@ -138,7 +138,7 @@ class SnapshotTest {
     }
 
     @Test
-    void failed_snapshot_is_sent_again_once_the_member_speaks() {
+    void failed_snapshot_is_sent_again_once_the_member_responds() {
         CoreTestDriver driver = compactedLeader();
         driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
         driver.drain();
@@ -149,7 +149,7 @@ class SnapshotTest {
     }
 
     @Test
-    void end_of_a_snapshot_to_nobody_is_ignored() {
+    void snapshot_result_for_an_unknown_member_is_ignored() {
         CoreTestDriver driver = compactedLeader();
         driver.core().snapshotDelivered(9);
         driver.core().snapshotFailed(9);

@@ -31,7 +31,7 @@ class TermFilterTest {
     }
 
     @Test
-    void forwarded_wish_that_names_a_term_is_impossible() {
+    void forwarded_request_that_names_a_term_is_impossible() {
         for (RaftMessage message : List.of(
                 new RaftMessage.Forward(IncomingMessages.envelope(2, 1), List.of(IncomingMessages.command("x"))),
                 new RaftMessage.ReadIndexRequest(IncomingMessages.envelope(2, 1), Payload.EMPTY))) {
@@ -91,7 +91,7 @@ class TermFilterTest {
     }
 
     @Test
-    void answer_in_a_newer_term_tells_nobody_who_leads_it() {
+    void answer_in_a_newer_term_does_not_identify_the_leader() {
         CoreTestDriver driver = EMPTY.leader();
         driver.core().step(IncomingMessages.accepted(3, 5, 0));
         assertThat(driver.ready())
@@ -101,7 +101,7 @@ class TermFilterTest {
     }
 
     @Test
-    void promise_of_a_vote_is_not_a_term_anybody_is_in() {
+    void granted_pre_vote_does_not_raise_the_term() {
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().step(IncomingMessages.answer(3, 9, VoteKind.PRE_VOTE, Verdict.GRANTED));
         assertThat(driver.ready()).isEqualTo(ExpectedReady.NOTHING);
@@ -110,7 +110,7 @@ class TermFilterTest {
     }
 
     @Test
-    void message_from_nobody_is_impossible() {
+    void message_without_a_sender_is_impossible() {
         RaftMessage message = IncomingMessages.heartbeat(0, 1, 0);
         CoreTestDriver driver = EMPTY.followerOfTwo();
         driver.core().step(message);

@@ -10,7 +10,7 @@ class ApplyCursorTest {
     private final ApplyCursor cursor = new ApplyCursor(3);
 
     @Test
-    void bytes_are_under_way_from_handing_out_to_confirmation() {
+    void bytes_are_in_flight_from_handing_out_to_confirmation() {
         cursor.handOut(5, 50);
         cursor.handOut(6, 10);
         assertThat(cursor.bytesUnderWay()).isEqualTo(60);
@@ -42,7 +42,7 @@ class ApplyCursorTest {
     }
 
     @Test
-    void restored_snapshot_stands_for_everything_under_way() {
+    void restored_snapshot_supersedes_all_entries_in_flight() {
         cursor.handOut(5, 50);
         cursor.handOut(20, 0);
         cursor.restored(20);

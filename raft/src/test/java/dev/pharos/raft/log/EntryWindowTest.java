@@ -20,7 +20,7 @@ class EntryWindowTest {
     }
 
     @Test
-    void what_is_not_held_cannot_be_read() {
+    void entries_outside_the_window_cannot_be_read() {
         EntryWindow window = new EntryWindow(7);
         window.append(Logs.entry(1, 8));
         assertThat(window.get(8)).isEqualTo(Logs.entry(1, 8));
@@ -36,7 +36,7 @@ class EntryWindowTest {
     }
 
     @Test
-    void cuts_stay_within_what_is_held() {
+    void truncation_stays_within_the_window() {
         EntryWindow window = new EntryWindow(7);
         window.append(Logs.entry(1, 8));
         assertThatThrownBy(() -> window.cutFrom(7)).isInstanceOf(InvariantViolationException.class);

@@ -14,7 +14,7 @@ class PersistenceTrackerTest {
     private final PersistenceTracker ledger = new PersistenceTracker(HardState.INITIAL, 2);
 
     @Test
-    void what_was_recovered_is_on_disk() {
+    void recovered_entries_count_as_durable() {
         assertThat(ledger.isClean()).isTrue();
         assertThat(ledger.persistedIndex()).isEqualTo(2);
         assertThat(ledger.handedOutIndex()).isEqualTo(2);
@@ -22,7 +22,7 @@ class PersistenceTrackerTest {
     }
 
     @Test
-    void writes_are_numbered_from_one_and_vouch_when_they_complete() {
+    void writes_are_numbered_from_one_and_are_durable_when_they_complete() {
         assertThat(ledger.handOut(FIRST, 4)).isEqualTo(1);
         assertThat(ledger.handOut(SECOND, 6)).isEqualTo(2);
         assertThat(ledger.handedOutIndex()).isEqualTo(6);
@@ -48,14 +48,14 @@ class PersistenceTrackerTest {
     }
 
     @Test
-    void completion_nobody_waits_for_is_a_bug() {
+    void unexpected_completion_is_a_bug() {
         ledger.handOut(FIRST, 3);
         ledger.completed(1);
         assertThatThrownBy(() -> ledger.completed(1)).isInstanceOf(InvariantViolationException.class);
     }
 
     @Test
-    void late_completion_after_a_cut_vouches_for_nothing_behind_it() {
+    void late_completion_does_not_make_truncated_entries_durable() {
         ledger.handOut(FIRST, 5);
         ledger.cutFrom(4);
         assertThat(ledger.handedOutIndex()).isEqualTo(3);
@@ -68,14 +68,14 @@ class PersistenceTrackerTest {
     }
 
     @Test
-    void cut_takes_back_what_was_on_disk_already() {
+    void truncation_lowers_the_durable_index() {
         ledger.cutFrom(2);
         assertThat(ledger.persistedIndex()).isEqualTo(1);
         assertThat(ledger.handedOutIndex()).isEqualTo(1);
     }
 
     @Test
-    void second_cut_does_not_give_back_what_the_first_one_took() {
+    void second_truncation_does_not_undo_the_first() {
         ledger.handOut(FIRST, 9);
         ledger.cutFrom(4);
         ledger.cutFrom(7);

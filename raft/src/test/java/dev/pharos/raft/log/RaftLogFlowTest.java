@@ -23,7 +23,7 @@ class RaftLogFlowTest {
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
     @Test
-    void only_what_is_committed_and_on_the_own_disk_is_applied() {
+    void only_what_is_committed_and_on_the_local_disk_is_applied() {
         RaftLog log = journal(1, 1);
         log.append(entry(1, 3));
         long write = log.persistence().handOut(HardState.INITIAL, 3);
@@ -35,7 +35,7 @@ class RaftLogFlowTest {
     }
 
     @Test
-    void bytes_under_way_to_the_state_machine_are_bounded() {
+    void bytes_in_flight_to_the_state_machine_are_bounded() {
         RaftLog log = journal(1, 1, 1, 1);
         log.commitTo(4);
         long each = entry(1, 1).sizeBytes();
@@ -49,7 +49,7 @@ class RaftLogFlowTest {
     }
 
     @Test
-    void what_was_committed_is_measured_and_stays_so_when_it_is_applied() {
+    void committed_bytes_stay_counted_after_they_are_applied() {
         RaftLog log = journal(1, 1, 1);
         log.commitTo(2);
         long each = entry(1, 1).sizeBytes();
@@ -71,7 +71,7 @@ class RaftLogFlowTest {
     }
 
     @Test
-    void restart_goes_on_behind_what_the_state_machine_has() {
+    void restart_continues_after_the_applied_index() {
         RaftLog log = new RaftLog(snapshot(1, 2), entries(3, 1, 1), new HardState(1, 0, 4), 3);
         assertThat(log.takeCommitted(NO_LIMIT)).isEqualTo(entries(4, 1));
     }
@@ -162,7 +162,7 @@ class RaftLogFlowTest {
     }
 
     @Test
-    void snapshot_stored_in_the_journal_is_the_installed_one_without_its_data() {
+    void snapshot_stored_in_the_log_is_the_installed_one_without_its_data() {
         RaftLog log = journal(1);
         log.install(snapshot(2, 10));
         assertThat(log.snapshot())
@@ -170,7 +170,7 @@ class RaftLogFlowTest {
     }
 
     @Test
-    void snapshot_that_takes_something_back_is_refused() {
+    void snapshot_that_would_undo_progress_is_rejected() {
         RaftLog log = journal(1, 1);
         log.commitTo(2);
         assertThatThrownBy(() -> log.install(snapshot(1, 2))).isInstanceOf(InvariantViolationException.class);

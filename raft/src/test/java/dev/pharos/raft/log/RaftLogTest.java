@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftLogTest {
     @Test
-    void empty_journal_ends_at_zero() {
+    void empty_log_ends_at_zero() {
         RaftLog log = journal();
         assertThat(log.last()).isEqualTo(EntryId.ZERO);
         assertThat(log.base()).isEqualTo(EntryId.ZERO);
@@ -31,7 +31,7 @@ class RaftLogTest {
     }
 
     @Test
-    void start_knows_as_committed_whatever_anything_shows_to_be() {
+    void start_uses_the_highest_known_commit_index() {
         Snapshot two = snapshot(1, 2);
         List<Entry> rest = entries(3, 1, 1, 1, 1);
         assertThat(new RaftLog(two, rest, new HardState(1, 0, 0), 2).committed())
@@ -43,7 +43,7 @@ class RaftLogTest {
     }
 
     @Test
-    void start_that_contradicts_itself_is_refused() {
+    void inconsistent_initial_state_is_rejected() {
         List<Entry> rest = entries(3, 1, 1);
         assertThatThrownBy(() -> new RaftLog(snapshot(1, 2), rest, HardState.INITIAL, 1))
                 .isInstanceOf(InvariantViolationException.class)
@@ -67,7 +67,7 @@ class RaftLogTest {
     }
 
     @Test
-    void position_in_no_term_at_all_is_never_held() {
+    void position_without_a_term_is_never_held() {
         assertThat(journal(1, 1).holds(new EntryId(RaftLog.UNKNOWN_TERM, 3))).isFalse();
     }
 
@@ -80,7 +80,7 @@ class RaftLogTest {
     }
 
     @Test
-    void first_difference_replaces_everything_behind_it() {
+    void first_difference_replaces_everything_after_it() {
         RaftLog log = journal(1, 1, 2, 2, 2);
         log.replaceAfter(new EntryId(1, 1), entries(2, 1, 3));
         assertThat(terms(log)).containsExactly(1L, 1L, 3L);
@@ -104,7 +104,7 @@ class RaftLogTest {
     }
 
     @Test
-    void meeting_point_skips_a_whole_term() {
+    void conflict_search_skips_a_whole_term() {
         RaftLog log = new RaftLog(snapshot(1, 2), entries(3, 2, 2, 4, 4, 4), HardState.INITIAL, 2);
         assertThat(log.lastAtOrBelow(7, 4)).isEqualTo(new EntryId(4, 7));
         assertThat(log.lastAtOrBelow(7, 3)).isEqualTo(new EntryId(2, 4));
@@ -202,7 +202,7 @@ class RaftLogTest {
     }
 
     @Test
-    void snapshot_of_the_journal_carries_no_data() {
+    void snapshot_of_the_log_carries_no_data() {
         RaftLog log = new RaftLog(snapshot(1, 2), List.of(), HardState.INITIAL, 2);
         assertThat(log.snapshot().data()).isEqualTo(Payload.EMPTY);
         assertThat(log.snapshot().at()).isEqualTo(new EntryId(1, 2));

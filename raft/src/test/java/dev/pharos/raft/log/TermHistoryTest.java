@@ -41,7 +41,7 @@ class TermHistoryTest {
     }
 
     @Test
-    void what_is_forgotten_leaves_the_rest_as_it_was() {
+    void dropping_old_terms_leaves_the_others_unchanged() {
         history.startAt(13);
         assertThat(history.first()).isEqualTo(13);
         assertThat(history.termAt(12)).isEqualTo(RaftLog.UNKNOWN_TERM);
@@ -62,7 +62,7 @@ class TermHistoryTest {
     }
 
     @Test
-    void a_snapshot_from_elsewhere_begins_anew() {
+    void an_installed_snapshot_resets_the_history() {
         history.restartAt(new EntryId(7, 40));
         assertThat(history.first()).isEqualTo(40);
         assertThat(history.termAt(15)).isEqualTo(RaftLog.UNKNOWN_TERM);

@@ -23,7 +23,7 @@ class MembershipTest {
     }
 
     @Test
-    void coming_learner_is_an_outgoing_voter() {
+    void next_learner_must_be_an_outgoing_voter() {
         assertThatThrownBy(() ->
                         new Membership(MemberSet.of(1), MemberSet.of(1), NOBODY, MemberSet.of(3), LeaveMode.EXPLICIT))
                 .isInstanceOf(InvariantViolationException.class);

@@ -20,7 +20,7 @@ class ValuesTest {
     }
 
     @Test
-    void only_term_and_vote_bind() {
+    void only_term_and_vote_require_a_sync() {
         HardState state = new HardState(2, 1, 5);
         assertThat(new HardState(2, 1, 9).hasNewTermOrVote(state)).isFalse();
         assertThat(new HardState(3, 1, 5).hasNewTermOrVote(state)).isTrue();
@@ -37,7 +37,7 @@ class ValuesTest {
     }
 
     @Test
-    void empty_entry_still_counts_for_something() {
+    void empty_entry_has_a_positive_size() {
         Entry empty = new Entry(EntryType.NORMAL, 1, 1, Payload.EMPTY);
         assertThat(empty.sizeBytes()).isPositive();
         assertThat(new Entry(EntryType.NORMAL, 1, 1, Payload.utf8("abc")).sizeBytes())

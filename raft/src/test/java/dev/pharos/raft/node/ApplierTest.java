@@ -37,7 +37,7 @@ class ApplierTest {
     };
 
     @Test
-    void a_long_batch_says_that_it_gets_on_and_counts_at_its_end() {
+    void a_long_batch_reports_progress_and_counts_at_its_end() {
         Instrumentation instrumentation = new Instrumentation(
                 new RaftObserver() {},
                 () -> clock.addAndGet(Duration.ofMillis(15).toNanos()));

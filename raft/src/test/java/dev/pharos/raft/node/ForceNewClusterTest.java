@@ -46,7 +46,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void the_last_member_goes_on_alone_with_all_that_was_acknowledged() throws Exception {
+    void the_last_member_continues_alone_with_all_that_was_acknowledged() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commitMany(200, 10);
             List<Long> before = group.agreedPages();
@@ -61,7 +61,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void entries_that_nobody_is_known_to_have_committed_are_kept() throws Exception {
+    void entries_not_known_to_be_committed_are_kept() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commit();
             group.agreedPages();
@@ -85,7 +85,7 @@ class ForceNewClusterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void what_a_crash_leaves_of_the_changes_is_gone_on_from(int written) throws Exception {
+    void recovery_continues_from_partly_written_changes(int written) throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             List<Long> before = group.agreedPages();
             stopAll(group);
@@ -116,7 +116,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void told_so_once_more_it_loses_nothing_and_changes_nothing() throws Exception {
+    void forcing_a_new_cluster_again_changes_nothing() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.agreedPages();
             stopAll(group);
@@ -157,7 +157,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void a_member_that_starts_from_a_snapshot_goes_on_too_and_others_can_join_it() throws Exception {
+    void a_member_that_starts_from_a_snapshot_continues_too_and_others_can_join_it() throws Exception {
         NodeOptions options = new NodeOptions(50_000, 65_536, 50_000, 2_000, new SnapshotPolicy(50, 1L << 40, 10));
         try (LiveGroup group = new LiveGroup(folder, 3, LiveGroup.RAFT, options)) {
             group.commitUntilSnapshots(List.of(1L), 10);
@@ -172,7 +172,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    void a_member_that_was_removed_cannot_go_on() throws Exception {
+    void a_member_that_was_removed_cannot_continue() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             long gone = group.follower();
             group.change(StepKind.REMOVE, gone);

@@ -71,7 +71,7 @@ class MailboxTest {
     }
 
     @Test
-    void what_comes_quietly_keeps_its_place_and_to_the_bound() {
+    void quiet_items_keep_their_order_and_respect_the_capacity() {
         assertThat(mailbox.offerQuietly(1)).isTrue();
         assertThat(mailbox.offer(2)).isTrue();
         assertThat(mailbox.offerQuietly(3)).isFalse();
@@ -81,7 +81,7 @@ class MailboxTest {
     }
 
     @Test
-    void ring_wakes_the_reader_for_what_came_quietly() throws Exception {
+    void ring_wakes_the_reader_for_quiet_items() throws Exception {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         Thread reader = new Thread(() -> await(outcome));
         reader.start();

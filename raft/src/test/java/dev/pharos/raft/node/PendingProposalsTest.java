@@ -40,7 +40,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void answer_to_nobody_is_ignored() {
+    void answer_to_an_unknown_request_is_ignored() {
         proposals.complete(7, "x");
         proposals.fail(7, new NotLeaderException("x"));
         assertThat(proposals.register(7)).isNotDone();
@@ -65,7 +65,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void entry_of_another_leader_in_its_place_means_it_never_will_be_applied() {
+    void proposal_overwritten_by_another_leader_is_never_applied() {
         CompletableFuture<String> future = proposals.register(1);
         proposals.placed(1, new EntryId(3, 20));
         proposals.settle(entry(3, 19));
@@ -75,7 +75,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void own_entry_in_its_place_is_answered_by_the_state_machine() {
+    void proposal_that_keeps_its_index_is_answered_by_the_state_machine() {
         CompletableFuture<String> future = proposals.register(1);
         proposals.placed(1, new EntryId(3, 20));
         proposals.settle(entry(3, 20));
@@ -85,7 +85,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void nobody_knows_the_outcome_when_patience_ends() {
+    void outcome_is_unknown_after_a_timeout() {
         CompletableFuture<String> future = proposals.register(1);
         proposals.startTimeout(1, 100, 1);
         proposals.expire(100 + TIMEOUT - 1);
@@ -95,7 +95,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void patience_of_an_answered_proposal_does_not_end_its_successor_of_the_same_name() {
+    void timeout_of_an_answered_proposal_does_not_affect_a_later_one_with_the_same_id() {
         assertThat(proposals.register(1)).isNotDone();
         proposals.startTimeout(1, 100, 1);
         proposals.complete(1, "x");
@@ -108,7 +108,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void proposal_given_up_by_its_proposer_makes_room_when_its_patience_ends() {
+    void cancelled_proposal_frees_its_slot_at_its_timeout() {
         for (long id = 1; id <= CAPACITY; id++) {
             CompletableFuture<String> future = proposals.register(id);
             proposals.startTimeout(id, 100, 1);
@@ -120,7 +120,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void snapshot_that_jumps_over_a_place_leaves_the_answer_to_patience() {
+    void proposal_covered_by_a_snapshot_waits_for_its_timeout() {
         CompletableFuture<String> covered = proposals.register(1);
         CompletableFuture<String> behind = proposals.register(2);
         proposals.placed(1, new EntryId(3, 20));
@@ -134,7 +134,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void end_of_the_member_fails_everything_that_waits() {
+    void member_shutdown_fails_everything_that_waits() {
         List<CompletableFuture<String>> futures = new ArrayList<>();
         for (long id = 1; id <= CAPACITY; id++) {
             futures.add(proposals.register(id));
@@ -145,7 +145,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void patience_starts_only_for_what_still_waits() {
+    void timeout_starts_only_for_pending_proposals() {
         proposals.startTimeout(7, 100, 1);
         CompletableFuture<String> future = proposals.register(7);
         proposals.expire(100 + TIMEOUT);
@@ -162,7 +162,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void what_an_earlier_leader_was_asked_for_has_little_time_once_the_next_one_s_entries_are_applied() {
+    void proposals_to_an_earlier_leader_time_out_soon_after_entries_of_the_next_are_applied() {
         CompletableFuture<String> lost = proposals.register(1);
         CompletableFuture<String> passedOn = proposals.register(2);
         proposals.startTimeout(1, 0, 4);
@@ -180,7 +180,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void patience_that_is_nearly_over_is_not_prolonged_by_a_new_leader() {
+    void new_leader_does_not_extend_a_timeout() {
         CompletableFuture<String> old = proposals.register(1);
         CompletableFuture<String> fresh = proposals.register(2);
         proposals.startTimeout(1, 0, 4);
@@ -193,7 +193,7 @@ class PendingProposalsTest {
     }
 
     @Test
-    void what_was_placed_behind_an_entry_of_a_later_term_may_be_tried_again_at_once() {
+    void proposal_placed_after_an_entry_of_a_later_term_may_be_retried_at_once() {
         CompletableFuture<String> behind = proposals.register(1);
         CompletableFuture<String> ofThatTerm = proposals.register(2);
         proposals.placed(1, new EntryId(4, 12));

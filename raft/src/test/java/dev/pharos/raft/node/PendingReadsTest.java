@@ -32,7 +32,7 @@ class PendingReadsTest {
             new PendingReads(NONCE, new NodeOptions(CAPACITY, 100, 1_000, TIMEOUT, new SnapshotPolicy(1, 1, 0)), RETRY);
 
     @Test
-    void reads_of_one_turn_share_one_question() {
+    void reads_of_one_turn_share_one_request() {
         CompletableFuture<Long> first = add(0);
         CompletableFuture<Long> second = add(0);
         reads.grant(asked(0), 7);
@@ -44,7 +44,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void read_that_comes_while_a_question_is_open_waits_for_the_next() {
+    void read_that_comes_while_a_request_is_open_waits_for_the_next() {
         CompletableFuture<Long> first = add(0);
         Payload question = asked(0);
         CompletableFuture<Long> second = add(1);
@@ -61,7 +61,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void unanswered_question_is_repeated_and_any_answer_to_it_is_good() {
+    void unanswered_request_is_repeated_and_any_answer_to_it_is_good() {
         CompletableFuture<Long> future = add(0);
         Payload question = asked(0);
         reads.tick(RETRY - 1);
@@ -74,7 +74,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void second_answer_to_a_question_answers_no_later_read() {
+    void second_answer_to_a_request_answers_no_later_read() {
         CompletableFuture<Long> first = add(0);
         Payload question = asked(0);
         reads.grant(question, 3);
@@ -87,7 +87,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void question_is_repeated_when_the_leader_changes() {
+    void request_is_repeated_when_the_leader_changes() {
         assertThat(add(0)).isNotDone();
         Payload question = asked(0);
         reads.leaderChanged();
@@ -106,7 +106,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void nothing_is_asked_for_nobody_or_without_a_leader() {
+    void no_request_is_sent_without_reads_or_without_a_leader() {
         assertNothingAsked(0);
         RaftCore lonely = core();
         CompletableFuture<Long> future = add(0);
@@ -117,7 +117,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void read_that_nobody_confirms_ends_with_its_patience() {
+    void unconfirmed_read_times_out() {
         CompletableFuture<Long> future = add(0);
         for (int tick = 0; tick < TIMEOUT; tick++) {
             reads.ask(core, tick);
@@ -131,7 +131,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void granted_read_ends_with_its_patience() {
+    void granted_read_times_out() {
         CompletableFuture<Long> future = add(0);
         reads.grant(asked(0), 1_000);
         for (int tick = 0; tick <= TIMEOUT + RETRY; tick++) {
@@ -173,7 +173,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void end_of_the_member_fails_reads_wherever_they_wait() {
+    void member_shutdown_fails_reads_wherever_they_wait() {
         CompletableFuture<Long> granted = add(0);
         reads.grant(asked(0), 9);
         CompletableFuture<Long> open = add(0);

@@ -38,7 +38,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void single_member_finds_everything_after_a_restart() throws Exception {
+    void single_member_keeps_its_data_after_a_restart() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 1)) {
             group.commitMany(100, 10);
             List<Long> before = group.agreedPages();
@@ -51,7 +51,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void a_machine_hears_of_the_end_of_each_batch() throws Exception {
+    void state_machine_is_notified_at_the_end_of_each_batch() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 1)) {
             group.commitMany(20, 10);
             // A read at this point comes after the batch of the last command.
@@ -62,7 +62,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void what_only_the_leader_of_a_term_may_propose_is_refused_in_every_other_term() throws Exception {
+    void proposal_bound_to_a_term_is_rejected_in_other_terms() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commit();
             RaftNode<Integer> leader = group.node(group.leader());
@@ -86,7 +86,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void proposals_through_the_leader_and_through_a_follower_reach_everybody() throws Exception {
+    void proposals_through_the_leader_and_through_a_follower_reach_all_members() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             long direct = group.commit();
             long forwarded = group.commitThrough(group.follower());
@@ -107,7 +107,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void leadership_goes_where_it_is_sent() throws Exception {
+    void leadership_is_transferred_to_the_chosen_member() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             for (long target : new long[] {2, 3, 1, 2}) {
                 group.handOverTo(target);
@@ -158,7 +158,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void everybody_finds_everything_after_a_restart_of_all() throws Exception {
+    void all_members_keep_their_data_after_a_full_restart() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commitMany(200, 100);
             List<Long> before = group.agreedPages();
@@ -170,7 +170,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void newcomer_learns_then_votes_and_an_old_member_leaves() throws Exception {
+    void new_member_joins_as_learner_is_promoted_and_an_old_member_leaves() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commitMany(20, 10);
             group.startNewcomer(4);
@@ -218,7 +218,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void old_log_is_let_go_and_a_member_that_needs_it_gets_a_snapshot() throws Exception {
+    void old_log_is_released_and_a_member_that_needs_it_gets_a_snapshot() throws Exception {
         try (LiveGroup group = snapshotting()) {
             long lonely = group.follower();
             group.network().cut(lonely);
@@ -237,7 +237,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void restart_goes_on_from_a_snapshot() throws Exception {
+    void restart_continues_from_a_snapshot() throws Exception {
         try (LiveGroup group = snapshotting()) {
             group.commitUntilSnapshots(group.members(), 100);
             List<Long> before = group.agreedPages();
@@ -252,7 +252,7 @@ class RaftGroupTest {
     }
 
     @Test
-    void newcomer_starts_from_a_snapshot() throws Exception {
+    void new_member_starts_from_a_snapshot() throws Exception {
         try (LiveGroup group = snapshotting()) {
             group.commitUntilSnapshots(group.members(), 100);
             group.startNewcomer(4);

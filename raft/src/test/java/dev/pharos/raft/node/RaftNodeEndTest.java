@@ -63,7 +63,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void what_was_answered_before_a_shutdown_under_load_is_there_afterwards() throws Exception {
+    void acknowledged_writes_survive_a_shutdown_under_load() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 1)) {
             long leader = group.leader();
             List<Long> requests = new ArrayList<>();
@@ -87,7 +87,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void broken_disk_ends_the_member_once_and_nothing_is_acknowledged_any_more() throws Exception {
+    void broken_disk_stops_the_member_once_and_nothing_is_acknowledged_any_more() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 1)) {
             long kept = group.commit();
             RaftNode<Integer> node = group.node(1);
@@ -116,7 +116,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void member_with_a_broken_disk_confirms_nothing_to_others_and_the_rest_goes_on() throws Exception {
+    void member_with_a_broken_disk_confirms_nothing_to_others_and_the_rest_continues() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commitMany(10, 10);
             long broken = group.follower();
@@ -145,7 +145,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void leader_with_a_broken_disk_is_succeeded() throws Exception {
+    void leader_with_a_broken_disk_is_replaced() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 3)) {
             group.commitMany(10, 10);
             long broken = group.leader();
@@ -168,7 +168,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void state_machine_that_throws_ends_the_member() throws Exception {
+    void state_machine_that_throws_stops_the_member() throws Exception {
         try (LiveGroup group = new LiveGroup(folder, 1)) {
             long kept = group.commit();
             IllegalStateException reason = new IllegalStateException("no page left");
@@ -185,7 +185,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void broken_disk_for_snapshots_ends_the_member_too() throws Exception {
+    void broken_disk_for_snapshots_stops_the_member_too() throws Exception {
         SnapshotPolicy often = new SnapshotPolicy(20, 1 << 20, 10);
         NodeOptions options = new NodeOptions(50_000, 65_536, 50_000, 2_000, often);
         try (LiveGroup group = new LiveGroup(folder, 3, LiveGroup.RAFT, options)) {
@@ -205,7 +205,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void proposals_beyond_the_bound_are_refused_and_the_rest_is_carried_out() throws Exception {
+    void proposals_beyond_the_bound_are_refused_and_the_rest_is_executed() throws Exception {
         int bound = 500;
         NodeOptions narrow = new NodeOptions(bound, 65_536, 50_000, 10_000, LiveGroup.NO_SNAPSHOTS);
         try (LiveGroup group = new LiveGroup(folder, 1, LiveGroup.RAFT, narrow)) {
@@ -250,7 +250,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void leader_without_followers_takes_only_so_many_bytes() throws Exception {
+    void leader_without_followers_limits_uncommitted_bytes() throws Exception {
         RaftOptions narrow = LiveGroup.RAFT.with(new Flow(1 << 16, 16, 1 << 20, 100_000, 1 << 20, 1 << 20));
         try (LiveGroup group = new LiveGroup(folder, 3, narrow, LiveGroup.OPTIONS)) {
             group.commit();
@@ -275,7 +275,7 @@ class RaftNodeEndTest {
     }
 
     @Test
-    void lost_proposal_has_an_unknown_outcome_when_patience_ends() throws Exception {
+    void lost_proposal_has_an_unknown_outcome_after_the_timeout() throws Exception {
         NodeOptions impatient = new NodeOptions(50_000, 65_536, 50_000, 40, LiveGroup.NO_SNAPSHOTS);
         try (LiveGroup group = new LiveGroup(folder, 3, LiveGroup.RAFT, impatient)) {
             group.commit();

@@ -107,7 +107,7 @@ class MembershipChangerTest {
     }
 
     @Test
-    void somebody_is_left_to_vote() {
+    void the_last_voter_cannot_be_removed() {
         Membership one = Membership.ofVoters(1);
         assertRefused(one, MembershipChange.of(remove(1)), "nobody would be left to vote");
         assertRefused(one, MembershipChange.of(learner(1)), "nobody would be left to vote");
@@ -117,7 +117,7 @@ class MembershipChangerTest {
     }
 
     @Test
-    void random_sequences_keep_what_a_membership_promises() {
+    void random_changes_preserve_the_membership_invariants() {
         Random random = new Random(3);
         int joints = 0;
         for (int run = 0; run < 500; run++) {

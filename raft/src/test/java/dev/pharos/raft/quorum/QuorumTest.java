@@ -17,7 +17,7 @@ class QuorumTest {
     private static final Ballot[] BALLOTS = Ballot.values();
 
     @Test
-    void every_small_group_reaches_what_more_than_half_of_it_has() {
+    void every_small_group_reaches_the_index_of_its_majority() {
         for (int size = 0; size <= 5; size++) {
             MemberSet voters = firstMembers(size);
             for (long[] values : assignments(size, 4)) {
@@ -29,7 +29,7 @@ class QuorumTest {
     }
 
     @Test
-    void every_small_vote_comes_out_as_the_votes_still_missing_allow() {
+    void every_small_vote_is_decided_only_when_missing_votes_cannot_change_it() {
         for (int size = 0; size <= 5; size++) {
             MemberSet voters = firstMembers(size);
             for (long[] ballots : assignments(size, BALLOTS.length)) {
@@ -87,7 +87,7 @@ class QuorumTest {
     }
 
     @Test
-    void nobody_holds_back_the_other_half() {
+    void an_empty_half_does_not_block_the_other_half() {
         assertThat(new Quorum(Membership.EMPTY).reached(member -> 0)).isEqualTo(Long.MAX_VALUE);
         assertThat(new Quorum(Membership.ofVoters(1)).reached(member -> 7)).isEqualTo(7);
     }

@@ -36,7 +36,7 @@ class ProgressTest {
     }
 
     @Test
-    void rejected_probe_moves_back_to_where_the_logs_can_meet() {
+    void rejected_probe_moves_back_to_the_last_possible_match() {
         progress.sent(0, 0, 0);
         progress.rejected(10, 4);
         assertThat(progress.next()).isEqualTo(5);
@@ -75,7 +75,7 @@ class ProgressTest {
     }
 
     @Test
-    void stream_stops_when_the_window_is_full_and_goes_on_when_an_answer_frees_it() {
+    void stream_stops_when_the_window_is_full_and_continues_when_an_answer_frees_it() {
         progress.accepted(10, FIRST_HELD);
         progress.sent(1, 10, 0);
         progress.sent(2, 20, 0);
@@ -96,7 +96,7 @@ class ProgressTest {
     }
 
     @Test
-    void news_of_the_commit_index_is_owed_once() {
+    void new_commit_index_is_sent_once() {
         progress.accepted(10, FIRST_HELD);
         assertThat(progress.needsEmptyAppend(5)).isTrue();
         progress.sent(0, 0, 5);
@@ -105,7 +105,7 @@ class ProgressTest {
     }
 
     @Test
-    void full_window_keeps_news_back_but_not_a_nudge() {
+    void full_window_delays_commit_updates_but_not_a_nudge() {
         progress.accepted(10, FIRST_HELD);
         progress.sent(1, 10, 0);
         progress.sent(1, 10, 0);
@@ -134,7 +134,7 @@ class ProgressTest {
     }
 
     @Test
-    void late_answer_takes_nothing_back() {
+    void late_answer_does_not_undo_progress() {
         progress.accepted(10, FIRST_HELD);
         progress.sent(3, 30, 0);
         progress.accepted(13, FIRST_HELD);
@@ -165,7 +165,7 @@ class ProgressTest {
     }
 
     @Test
-    void nothing_is_sent_while_a_snapshot_is_under_way() {
+    void nothing_is_sent_while_a_snapshot_is_in_flight() {
         progress.snapshotSent(20);
         assertThat(progress.mode()).isEqualTo(ProgressMode.SNAPSHOT);
         assertThat(progress.pendingSnapshot()).isEqualTo(20);
@@ -180,7 +180,7 @@ class ProgressTest {
     }
 
     @Test
-    void delivered_snapshot_is_followed_by_a_probe_behind_it_once_the_member_speaks() {
+    void delivered_snapshot_is_followed_by_a_probe_after_it_once_the_member_responds() {
         progress.snapshotSent(20);
         progress.snapshotDelivered();
         assertThat(progress.mode()).isEqualTo(ProgressMode.PROBE);
@@ -191,7 +191,7 @@ class ProgressTest {
     }
 
     @Test
-    void failed_snapshot_is_tried_again_once_the_member_speaks() {
+    void failed_snapshot_is_tried_again_once_the_member_responds() {
         progress.snapshotSent(20);
         progress.snapshotFailed();
         assertThat(progress.mode()).isEqualTo(ProgressMode.PROBE);
@@ -212,7 +212,7 @@ class ProgressTest {
     }
 
     @Test
-    void end_of_a_snapshot_that_is_not_under_way_changes_nothing() {
+    void end_of_a_snapshot_that_is_not_in_flight_changes_nothing() {
         progress.accepted(10, FIRST_HELD);
         progress.snapshotDelivered();
         progress.snapshotFailed();
@@ -221,7 +221,7 @@ class ProgressTest {
     }
 
     @Test
-    void what_was_read_beyond_a_grant_is_taken_off_the_next_ones() {
+    void bytes_read_over_the_budget_reduce_the_next_budgets() {
         progress.grantRecalls(100);
         progress.startDiskRead();
         progress.recalled(250);
@@ -233,7 +233,7 @@ class ProgressTest {
     }
 
     @Test
-    void what_was_not_read_is_not_saved_up() {
+    void unused_read_budget_does_not_accumulate() {
         progress.grantRecalls(100);
         progress.grantRecalls(100);
         progress.startDiskRead();
@@ -242,7 +242,7 @@ class ProgressTest {
     }
 
     @Test
-    void activity_is_forgotten_and_heard_again() {
+    void activity_is_reset_and_recorded_again() {
         assertThat(progress.isRecentlyActive()).isFalse();
         progress.heard();
         assertThat(progress.isRecentlyActive()).isTrue();
@@ -251,7 +251,7 @@ class ProgressTest {
     }
 
     @Test
-    void next_lies_behind_match_whatever_happens() {
+    void next_index_is_always_greater_than_match_index() {
         Random random = new Random(7);
         for (int run = 0; run < 500; run++) {
             Progress any = new Progress(1 + random.nextInt(20), NARROW);

@@ -15,7 +15,7 @@ class ProgressTrackerTest {
     private static final RaftOptions.Flow FLOW = RaftOptions.defaults().flow();
 
     @Test
-    void everybody_but_the_leader_is_on_the_board_in_order() {
+    void all_members_except_the_leader_are_tracked_in_order() {
         ProgressTracker board = board(Membership.of(MemberSet.of(1, 3, 2), MemberSet.of(-1)));
         assertThat(membersOn(board)).containsExactly(2L, 3L, -1L);
         assertThat(board.of(1)).isNull();
@@ -43,7 +43,7 @@ class ProgressTrackerTest {
     }
 
     @Test
-    void learner_holds_for_nobody() {
+    void learner_does_not_count_for_the_quorum() {
         ProgressTracker board = board(Membership.of(MemberSet.of(1, 2), MemberSet.of(3)));
         progress(board, 3).accepted(10, 1);
         assertThat(board.matchedByQuorum(10)).isZero();
@@ -68,7 +68,7 @@ class ProgressTrackerTest {
     }
 
     @Test
-    void change_keeps_those_who_stay_starts_those_who_come_and_forgets_those_who_go() {
+    void change_keeps_remaining_members_adds_new_ones_and_drops_removed_ones() {
         ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
         progress(board, 2).accepted(7, 1);
         board.changeTo(Membership.of(MemberSet.of(1, 2), MemberSet.of(4)), 20);
@@ -88,7 +88,7 @@ class ProgressTrackerTest {
     }
 
     @Test
-    void quorum_is_active_when_enough_were_heard_since_the_last_look() {
+    void quorum_is_active_when_enough_members_responded_since_the_last_check() {
         ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
         assertThat(board.checkQuorumActive()).isFalse();
         progress(board, 3).heard();
@@ -105,7 +105,7 @@ class ProgressTrackerTest {
     }
 
     @Test
-    void newcomer_counts_as_heard_until_the_next_look() {
+    void new_member_counts_as_active_until_the_next_check() {
         ProgressTracker board = board(Membership.ofVoters(1));
         assertThat(board.checkQuorumActive()).isTrue();
         board.changeTo(Membership.ofVoters(1, 2), 10);

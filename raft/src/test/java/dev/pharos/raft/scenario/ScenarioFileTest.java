@@ -32,7 +32,7 @@ class ScenarioFileTest {
     }
 
     @Test
-    void playing_replaces_what_was_expected_by_what_came_out() {
+    void playing_replaces_the_expected_output_with_the_actual_one() {
         ScenarioFile played = Scenario.play(ScenarioFile.parse(TEXT));
 
         assertThat(played.blocks().get(2).expected())
@@ -51,7 +51,7 @@ class ScenarioFileTest {
     }
 
     @Test
-    void a_difference_shows_what_is_missing_and_what_is_new_among_what_is_equal() {
+    void a_diff_shows_missing_and_new_lines_in_context() {
         assertThat(LineDiff.of(List.of("a", "b", "c"), List.of("a", "x", "c")))
                 .containsExactly("    a", "  - b", "  + x", "    c");
     }

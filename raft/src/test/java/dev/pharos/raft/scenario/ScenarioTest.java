@@ -31,7 +31,7 @@ class ScenarioTest {
     }
 
     @Test
-    void every_scenario_says_what_it_shows_before_it_begins() throws IOException {
+    void every_scenario_begins_with_a_description() throws IOException {
         for (Path file : files()) {
             assertThat(ScenarioFile.parse(Files.readString(file))
                             .blocks()

@@ -205,7 +205,7 @@ final class BadInputTest {
     }
 
     @Test
-    void connections_that_say_nonsense_are_closed_and_leave_nothing_behind() throws IOException {
+    void connections_that_send_garbage_are_closed_without_leaks() throws IOException {
         int before = Thread.activeCount();
         for (int i = 0; i < ROUNDS; i++) {
             byte[] noise = new byte[random.nextInt(200)];

@@ -88,7 +88,7 @@ final class JetcdTest {
     }
 
     @Test
-    void a_watch_hears_of_changes_with_what_was_before() throws Exception {
+    void a_watch_receives_changes_with_previous_values() throws Exception {
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
         WatchOption option = WatchOption.builder().withPrevKV(true).build();
         try (Watch.Watcher watcher =
@@ -149,7 +149,7 @@ final class JetcdTest {
     }
 
     @Test
-    void the_member_tells_of_itself_and_hands_out_a_snapshot() throws Exception {
+    void the_member_reports_its_status_and_serves_a_snapshot() throws Exception {
         StatusResponse status = done(client.getMaintenanceClient().statusMember(cluster.clientUrl()));
         assertThat(status.getLeader()).isNotZero();
         assertThat(done(client.getClusterClient().listMember()).getMembers()).hasSize(1);

@@ -29,12 +29,12 @@ class IdleConnectionsTest {
     private Path folder;
 
     @Test
-    void connections_that_say_nothing_or_half_a_word_do_no_harm() throws IOException, InterruptedException {
+    void silent_connections_and_partial_requests_do_no_harm() throws IOException, InterruptedException {
         hold("", "PRI * HTTP/2.0\r\n", "GET /health HTT", "POST /v3/kv/range HTTP/1.1\r\n");
     }
 
     @Test
-    void connections_of_clients_at_rest_do_no_harm() throws IOException, InterruptedException {
+    void idle_client_connections_do_no_harm() throws IOException, InterruptedException {
         int open = hold(
                 PREFACE + NO_SETTINGS,
                 PREFACE + NO_SETTINGS,

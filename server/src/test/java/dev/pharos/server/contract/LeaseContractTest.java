@@ -129,7 +129,7 @@ final class LeaseContractTest {
     }
 
     @Test
-    void rule_7_6_time_to_live_tells_what_is_left_and_the_keys() {
+    void rule_7_6_time_to_live_returns_the_remaining_time_and_the_keys() {
         grant(1, 100);
         attach("b", 1);
         attach("a", 1);

@@ -267,7 +267,7 @@ final class MaintenanceContractTest {
     }
 
     @Test
-    void rule_10_10_the_status_says_how_the_member_is() {
+    void rule_10_10_the_status_describes_the_member() {
         member.put("a", "1");
         StatusResponse status = status();
         assertThat(status.getVersion()).startsWith("3.6");

@@ -115,7 +115,7 @@ final class RevisionContractTest {
     }
 
     @Test
-    void rule_1_6_headers_say_who_answered_and_those_of_the_cluster_service_carry_no_revision() {
+    void rule_1_6_headers_identify_the_member_and_those_of_the_cluster_service_carry_no_revision() {
         ResponseHeader header = member.get("a").getHeader();
         ResponseHeader cluster = member.connection
                 .cluster()

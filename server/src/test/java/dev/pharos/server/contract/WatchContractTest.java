@@ -143,7 +143,7 @@ final class WatchContractTest {
     }
 
     @Test
-    void rule_6_7_a_cancelled_watch_says_so_and_an_unknown_one_nothing() throws InterruptedException {
+    void rule_6_7_a_cancellation_is_confirmed_unless_the_watch_is_unknown() throws InterruptedException {
         watch.create(key("a"));
         watch.cancel(17);
         watch.cancel(0);
@@ -256,7 +256,7 @@ final class WatchContractTest {
     }
 
     @Test
-    void rule_6_15_an_idle_watch_that_wants_it_is_told_the_revision_again_and_again(
+    void rule_6_15_an_idle_watch_gets_periodic_progress_notifications_if_requested(
             @TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
         try (SingleMember other = SingleMember.start(folder, "--watch-progress-notify-interval=100ms");
                 WatchRecorder eager = other.watch();
@@ -288,7 +288,7 @@ final class WatchContractTest {
     }
 
     @Test
-    void rule_6_16_progress_is_told_for_the_whole_stream_when_asked() throws InterruptedException {
+    void rule_6_16_progress_is_reported_for_the_whole_stream_on_request() throws InterruptedException {
         watch.create(key("a"));
         member.put("b", "1");
         watch.askProgress();
@@ -300,7 +300,7 @@ final class WatchContractTest {
     }
 
     @Test
-    void rule_6_16_a_stream_without_watches_tells_no_progress() throws InterruptedException {
+    void rule_6_16_a_stream_without_watches_reports_no_progress() throws InterruptedException {
         watch.askProgress();
         WatchResponse next = watch.create(key("a"));
         assertThat(next.getCreated()).isTrue();

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FloodAttackTest extends AttackTest {
     @ParameterizedTest
     @EnumSource(FloodAttack.class)
-    void floods_of_frames_harm_nobody(FloodAttack attack) throws IOException, InterruptedException {
+    void floods_of_frames_do_not_affect_other_clients(FloodAttack attack) throws IOException, InterruptedException {
         withstand(attack);
     }
 }

@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GrpcAttackTest extends AttackTest {
     @ParameterizedTest
     @EnumSource(GrpcAttack.class)
-    void clients_that_misuse_grpc_harm_nobody(GrpcAttack attack) throws IOException, InterruptedException {
+    void clients_that_misuse_grpc_do_not_affect_other_clients(GrpcAttack attack)
+            throws IOException, InterruptedException {
         withstand(attack);
     }
 }

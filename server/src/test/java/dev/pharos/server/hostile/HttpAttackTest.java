@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HttpAttackTest extends AttackTest {
     @ParameterizedTest
     @EnumSource(HttpAttack.class)
-    void clients_that_misuse_http_harm_nobody(HttpAttack attack) throws IOException, InterruptedException {
+    void clients_that_misuse_http_do_not_affect_other_clients(HttpAttack attack)
+            throws IOException, InterruptedException {
         withstand(attack);
     }
 }

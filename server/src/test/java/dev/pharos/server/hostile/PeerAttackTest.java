@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PeerAttackTest extends AttackTest {
     @ParameterizedTest
     @EnumSource(PeerAttack.class)
-    void strangers_on_the_port_for_members_harm_nobody(PeerAttack attack) throws IOException, InterruptedException {
+    void non_members_on_the_peer_port_do_not_affect_other_clients(PeerAttack attack)
+            throws IOException, InterruptedException {
         withstand(attack);
     }
 }

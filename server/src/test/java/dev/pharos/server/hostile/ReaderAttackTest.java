@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ReaderAttackTest extends AttackTest {
     @ParameterizedTest
     @EnumSource(ReaderAttack.class)
-    void clients_that_do_not_read_harm_nobody(ReaderAttack attack) throws IOException, InterruptedException {
+    void clients_that_do_not_read_do_not_affect_other_clients(ReaderAttack attack)
+            throws IOException, InterruptedException {
         withstand(attack);
     }
 }

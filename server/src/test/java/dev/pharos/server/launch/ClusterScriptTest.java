@@ -162,7 +162,7 @@ class ClusterScriptTest {
     }
 
     @Test
-    void somebody_who_listens_on_the_port_of_a_member_is_named_as_the_reason() throws Exception {
+    void a_port_in_use_is_reported_as_the_reason() throws Exception {
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.with(folder, ENDS_AT_ONCE)) {
             scriptFolder.run("start", "1");
             int port = port(scriptFolder, "m1");

@@ -132,7 +132,7 @@ class LauncherTest {
             """;
 
     @Test
-    void several_first_starts_build_once_and_say_how_far_it_is() throws IOException, InterruptedException {
+    void concurrent_first_starts_build_once_and_report_progress() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"));
         Path root = script.getParent().getParent().toRealPath();
         Map<String, String> environment = maven(BUILDING);
@@ -161,7 +161,7 @@ class LauncherTest {
 
     /** The result is the same for Ctrl-C and other interruptions. */
     @Test
-    void what_an_interrupted_build_left_is_not_trusted() throws IOException, InterruptedException {
+    void the_output_of_an_interrupted_build_is_not_trusted() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"));
         Path half = folder.resolve("tree/wire/target/quick/classes/Half.class");
         Map<String, String> interrupted = maven(
@@ -176,7 +176,7 @@ class LauncherTest {
     }
 
     @Test
-    void what_an_ordinary_build_made_is_preferred() throws IOException, InterruptedException {
+    void the_output_of_an_ordinary_build_is_preferred() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"));
         Map<String, String> environment = maven(BUILDING);
         assertThat(Launcher.run(script, folder, environment).out())

@@ -37,7 +37,7 @@ class RunbookTest {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "the script needs /bin/bash");
     }
 
-    private static void needs_etcdctl() {
+    private static void assumeEtcdctlInstalled() {
         Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
     }
 
@@ -86,7 +86,7 @@ class RunbookTest {
 
     @Test
     void a_cluster_is_made_as_the_document_says() throws Exception {
-        needs_etcdctl();
+        assumeEtcdctlInstalled();
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder)) {
             List<String> blocks = Runbook.cluster("A cluster");
             assertThat(blocks).hasSize(2);
@@ -123,7 +123,7 @@ class RunbookTest {
 
     @Test
     void restore_a_cluster() throws Exception {
-        needs_etcdctl();
+        assumeEtcdctlInstalled();
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder)) {
             follow(scriptFolder, "bin/pharos-cluster start 3");
             fill(scriptFolder, "m2");
@@ -180,7 +180,7 @@ class RunbookTest {
 
     @Test
     void move_from_etcd_while_clients_work() throws Exception {
-        needs_etcdctl();
+        assumeEtcdctlInstalled();
         RealEtcd.assumeInstalled();
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder);
                 EtcdProcess etcd = EtcdProcess.start(folder)) {
@@ -199,7 +199,7 @@ class RunbookTest {
 
     @Test
     void move_back_to_etcd_while_clients_work() throws Exception {
-        needs_etcdctl();
+        assumeEtcdctlInstalled();
         RealEtcd.assumeInstalled();
         Path program = EtcdProcess.program();
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder)) {

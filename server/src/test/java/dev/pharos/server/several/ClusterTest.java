@@ -85,7 +85,7 @@ class ClusterTest {
     }
 
     @Test
-    void what_is_put_through_one_is_read_through_all_at_once_and_locally_in_the_end() {
+    void a_put_is_visible_on_all_members_at_once_and_to_local_reads_eventually() {
         for (ClusterProcessMember writer : cluster.members()) {
             String key = "through/" + writer;
             long revision = writer.put(key, "value");

@@ -190,7 +190,7 @@ class FailoverTest {
     }
 
     @Test
-    void rule_9_7_a_member_that_is_alone_lists_the_members_only_for_who_does_not_ask_all() {
+    void rule_9_7_an_isolated_member_serves_only_serializable_member_lists() {
         ClusterProcessMember alone = cluster.follower();
         cluster.runningBut(alone).forEach(member -> member.process().kill9());
         assertThat(alone.connection()

@@ -236,7 +236,7 @@ class MembershipTest {
     }
 
     @Test
-    void rule_9_10_who_lost_its_disk_comes_back_only_as_another_member() {
+    void rule_9_10_a_member_that_lost_its_disk_can_only_rejoin_as_a_new_member() {
         ClusterProcessMember lost = cluster.follower();
         ClusterProcessMember other = cluster.runningBut(lost).get(0);
         long former = lost.id();

@@ -76,7 +76,7 @@ class MixedDowngradeTest {
     }
 
     @Test
-    void whoever_leads_and_whoever_is_asked() {
+    void a_downgrade_works_with_any_leader_and_through_any_member() {
         ClusterProcessMember etcd = member(Program.ETCD);
         ClusterProcessMember ours = member(Program.PHAROS);
         cluster.found(List.of(etcd, ours));

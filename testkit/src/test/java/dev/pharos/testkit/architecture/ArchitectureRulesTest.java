@@ -83,14 +83,14 @@ class ArchitectureRulesTest {
     }
 
     @Test
-    void a_package_that_is_in_the_map_alone_fails() {
+    void a_package_that_exists_only_in_the_map_fails() {
         PackageMap map = TIDY.allow("gone");
 
         assertBroken(ArchitectureRules.of(map), map).hasMessageContaining("tidy.gone is in the map but holds no class");
     }
 
     @Test
-    void an_impure_deed_in_a_pure_package_fails() {
+    void a_side_effect_in_a_pure_package_fails() {
         PackageMap map =
                 PackageMap.of(PLANTED + "impure").allow("clock").allow("shell").allow("core", "clock", "shell");
 
@@ -116,7 +116,7 @@ class ArchitectureRulesTest {
     }
 
     @Test
-    void an_empty_name_fails() {
+    void a_meaningless_name_fails() {
         PackageMap map = PackageMap.of(PLANTED + "names").allow("util").allow(PackageMap.ENTRANCE);
 
         assertBroken(ArchitectureRules.of(map), map)
@@ -161,7 +161,7 @@ class ArchitectureRulesTest {
     }
 
     @Test
-    void a_page_that_leaves_out_a_question_fails() throws IOException {
+    void a_page_with_a_missing_paragraph_fails() throws IOException {
         write("low/package-info.java", PAGE.replace("<p><b>Thread.</b> Any.", ""));
 
         assertBroken(ArchitectureRules.of(TIDY), TIDY)

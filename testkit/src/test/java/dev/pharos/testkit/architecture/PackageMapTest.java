@@ -17,7 +17,7 @@ class PackageMapTest {
     }
 
     @Test
-    void the_root_package_is_the_entrance() {
+    void the_root_package_is_the_entry_point() {
         PackageMap map = MAP.allow(PackageMap.ENTRANCE, "high");
 
         assertThat(map.nameOf("dev.example")).isEqualTo(PackageMap.ENTRANCE);
@@ -41,7 +41,7 @@ class PackageMapTest {
     }
 
     @Test
-    void a_package_cannot_stand_in_the_map_twice() {
+    void a_package_cannot_be_in_the_map_twice() {
         assertThatThrownBy(() -> MAP.allow("low"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'low' is in the map twice");

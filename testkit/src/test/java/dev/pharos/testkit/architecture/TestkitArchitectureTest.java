@@ -13,7 +13,7 @@ class TestkitArchitectureTest {
             .allow("linearizability.models", "linearizability", "history");
 
     @Test
-    void the_testkit_keeps_the_house_rules() {
+    void the_testkit_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).check();
     }
 }

@@ -12,7 +12,7 @@ final class HistoryRecorderTest {
     private final HistoryRecorder<String, Integer> recorder = new HistoryRecorder<>(() -> now, 4);
 
     @Test
-    void operations_stand_in_order_of_invocation_with_their_stamps() {
+    void operations_are_in_invocation_order_with_their_timestamps() {
         PendingOperation<String, Integer> first = recorder.invoke(1, "a");
         now = 5;
         PendingOperation<String, Integer> second = recorder.invoke(2, "b");
@@ -31,7 +31,7 @@ final class HistoryRecorderTest {
     }
 
     @Test
-    void events_of_one_tick_keep_the_order_in_which_they_were_told() {
+    void events_of_one_tick_keep_their_recording_order() {
         recorder.invoke(1, "a").completed(1);
         recorder.invoke(2, "b").completed(2);
 
@@ -39,7 +39,7 @@ final class HistoryRecorderTest {
     }
 
     @Test
-    void what_has_not_returned_or_was_given_up_is_unknown() {
+    void pending_and_abandoned_operations_have_an_unknown_outcome() {
         recorder.invoke(1, "given up").unknown();
         recorder.invoke(2, "under way");
 
@@ -49,7 +49,7 @@ final class HistoryRecorderTest {
     }
 
     @Test
-    void what_has_failed_leaves_no_trace() {
+    void failed_operations_are_not_recorded() {
         PendingOperation<String, Integer> before = recorder.invoke(1, "before");
         PendingOperation<String, Integer> refused = recorder.invoke(2, "refused");
         PendingOperation<String, Integer> after = recorder.invoke(3, "after");
@@ -64,7 +64,7 @@ final class HistoryRecorderTest {
     }
 
     @Test
-    void a_full_recorder_refuses_rather_than_forgets() {
+    void a_full_recorder_rejects_new_operations() {
         for (int i = 0; i < 4; i++) {
             assertThat(recorder.isFull()).isFalse();
             recorder.invoke(1, "x");
@@ -83,7 +83,7 @@ final class HistoryRecorderTest {
     }
 
     @Test
-    void another_thread_is_turned_away() throws InterruptedException {
+    void another_thread_is_rejected() throws InterruptedException {
         recorder.invoke(1, "a");
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         Thread other = new Thread(() -> recorder.invoke(2, "b"));

@@ -27,7 +27,7 @@ final class ClassicHistoriesTest {
     }
 
     @Test
-    void nothing_at_all() {
+    void empty_history() {
         assertLinearizable(List.of());
         assertLinearizable(List.of(unknownWrite(0, 1)));
     }

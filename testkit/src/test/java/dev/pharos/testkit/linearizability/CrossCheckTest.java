@@ -49,7 +49,7 @@ final class CrossCheckTest {
     }
 
     @Test
-    void agrees_with_brute_force_about_an_object_that_decides_for_itself() {
+    void agrees_with_brute_force_about_a_nondeterministic_object() {
         compare(new Coin(), CrossCheckTest::tosses, random -> any(random, EnumSet.allOf(Coin.Side.class)));
     }
 

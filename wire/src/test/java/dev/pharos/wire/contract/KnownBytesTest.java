@@ -128,7 +128,7 @@ class KnownBytesTest {
     }
 
     @Test
-    void a_request_of_the_old_tree_is_not_mistaken_for_a_logged_one() {
+    void a_v2_request_is_not_mistaken_for_an_internal_request() {
         Request version = oldRequest("/0/version", "3.5.0");
         Request attributes = oldRequest("/0/members/8e9e05c52164694d/attributes", "{\"name\":\"default\"}");
 
@@ -139,7 +139,7 @@ class KnownBytesTest {
     }
 
     @Test
-    void a_request_of_the_old_tree_has_a_place_for_every_zero() throws InvalidProtocolBufferException {
+    void a_v2_request_encodes_all_zero_fields() throws InvalidProtocolBufferException {
         String zeros =
                 "2800" + "3200" + "3800" + "4800" + "5000" + "5800" + "6000" + "6800" + "7000" + "7800" + "800100";
 

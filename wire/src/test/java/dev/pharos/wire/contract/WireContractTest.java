@@ -77,7 +77,7 @@ class WireContractTest {
     }
 
     @Test
-    void every_schema_file_is_looked_at() throws IOException {
+    void every_schema_file_is_checked() throws IOException {
         Path schemas = Path.of(System.getProperty("basedir", ""), "src", "main", "proto");
         try (Stream<Path> files = Files.walk(schemas)) {
             assertThat(CompiledSchema.FILES.stream().map(FileDescriptor::getName))

@@ -21,7 +21,7 @@ class SrvResolverTest {
     }
 
     @Test
-    void what_is_preferred_comes_first_and_the_rest_is_in_the_same_order_for_everybody() throws Exception {
+    void records_are_sorted_by_priority_and_then_deterministically() throws Exception {
         dns.add(PLAIN, 2, 0, "a.example.org", 1)
                 .add(PLAIN, 1, 5, "b.example.org", 2)
                 .add(PLAIN, 1, 9, "d.example.org", 3)
@@ -33,7 +33,7 @@ class SrvResolverTest {
     }
 
     @Test
-    void what_is_no_domain_is_not_asked_for() {
+    void an_invalid_domain_is_not_looked_up() {
         for (String domain : List.of("", "a..b", "ldap://127.0.0.1/x", "a b", "a/b")) {
             assertThatThrownBy(() -> SrvResolver.of(dns.place()).places("_etcd-server._tcp." + domain))
                     .as(domain)
@@ -52,7 +52,7 @@ class SrvResolverTest {
     }
 
     @Test
-    void a_dot_behind_the_domain_changes_nothing() throws Exception {
+    void a_trailing_dot_changes_nothing() throws Exception {
         dns.add(PLAIN, "m1.example.org", 1);
 
         assertThat(SrvResolver.of(dns.place()).places(PLAIN + "."))

@@ -39,7 +39,7 @@ class EtcdErrorTest {
     }
 
     @Test
-    void a_text_that_only_begins_like_an_error_is_none() {
+    void a_text_that_only_begins_like_an_error_is_not_recognised() {
         assertThat(EtcdError.withMessage("etcdserver: no leader, sorry")).isEmpty();
         assertThat(EtcdError.withMessage(null)).isEmpty();
         assertThat(EtcdError.in(new IllegalStateException("etcdserver: no leader")))
@@ -47,7 +47,7 @@ class EtcdErrorTest {
     }
 
     @Test
-    void two_errors_lose_their_code_on_the_way() {
+    void two_errors_lose_their_code_on_the_wire() {
         assertThat(Arrays.stream(EtcdError.values()).filter(error -> error.declaredCode() != error.codeOnWire()))
                 .containsExactlyInAnyOrder(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, EtcdError.TOO_MANY_REQUESTS);
     }

@@ -103,7 +103,7 @@ class BytesTest {
     }
 
     @Test
-    void protobuf_strings_of_every_make_arrive_whole() {
+    void all_kinds_of_protobuf_strings_are_converted_completely() {
         ByteBuffer direct =
                 ByteBuffer.allocateDirect(3).put(new byte[] {1, 2, 3}).flip();
         byte[] half = new byte[300];
@@ -118,14 +118,14 @@ class BytesTest {
     }
 
     @Test
-    void text_and_digits_come_back_as_they_went_in() {
+    void text_and_hex_survive_a_round_trip() {
         assertThat(Bytes.fromUtf8("größe").toUtf8()).isEqualTo("größe");
         assertThat(Bytes.fromHex("00fF10").toHex()).isEqualTo("00ff10");
         assertThat(Bytes.fromUtf8("a\"\\\0ü")).hasToString("\"a\\x22\\x5c\\x00\\xc3\\xbc\"");
     }
 
     @Test
-    void places_outside_are_refused() {
+    void indexes_out_of_bounds_are_rejected() {
         Bytes slice = Bytes.fromUtf8("abcdef").slice(2, 4);
 
         assertThat(slice.byteAt(1)).isEqualTo((byte) 'd');

@@ -120,7 +120,7 @@ class SimDiskTest {
     }
 
     @Test
-    void full_disk_still_takes_what_does_not_grow() {
+    void full_disk_accepts_writes_that_need_no_more_space() {
         DiskFile file = zeros("file", 1024);
         disk.limitBytes(1024);
         write(file, 0, 1024, 1);
@@ -152,7 +152,7 @@ class SimDiskTest {
     }
 
     @Test
-    void system_may_write_by_itself() {
+    void operating_system_may_flush_without_a_sync() {
         DiskFile file = zeros("file", 40 * 512);
         write(file, 0, 40 * 512, 1);
         disk.create("other").close();

@@ -16,34 +16,34 @@ class CrashEnumerationTest {
     private long crashes;
 
     @Test
-    void every_crash_in_a_full_life_leaves_what_was_promised_and_nothing_invented() {
+    void every_crash_in_a_full_life_preserves_synced_records_and_adds_none() {
         crashEverywhere(Workload::fullLife);
         assertThat(crashes).isGreaterThan(2000);
     }
 
     @Test
-    void every_crash_between_records_of_every_alignment_leaves_what_was_promised() {
+    void every_crash_between_records_of_every_alignment_preserves_synced_records() {
         crashEverywhere(Workload::everyAlignment);
         assertThat(crashes).isGreaterThan(2000);
     }
 
     @Test
-    void every_crash_around_a_snapshot_that_the_log_disagrees_with_leaves_what_was_promised() {
+    void every_crash_around_a_snapshot_that_the_log_disagrees_with_preserves_synced_records() {
         crashEverywhere(Workload::conflictingSnapshot);
     }
 
     @Test
-    void every_crash_while_only_the_commit_index_moves_leaves_what_was_promised() {
+    void every_crash_while_only_the_commit_index_moves_preserves_synced_records() {
         crashEverywhere(Workload::commitIndexOnly);
     }
 
     @Test
-    void every_crash_around_a_release_that_ends_at_the_marker_leaves_what_was_promised() {
+    void every_crash_around_a_release_that_ends_at_the_marker_preserves_synced_records() {
         crashEverywhere(Workload::releaseUpToTheMarker);
     }
 
     @Test
-    void every_crash_around_installed_and_own_snapshots_leaves_what_was_promised() {
+    void every_crash_around_installed_and_own_snapshots_preserves_synced_records() {
         crashEverywhere(Workload::snapshotsOutOfOrder);
     }
 

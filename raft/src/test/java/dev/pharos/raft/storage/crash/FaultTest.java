@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 /** Tests a disk that fails: at every sync, at every write, and at every size at which it can be full. */
 class FaultTest {
     @Test
-    void failed_sync_stops_the_log_and_loses_nothing_that_was_promised() {
+    void failed_sync_stops_the_log_and_loses_nothing_that_was_synced() {
         assertThat(failEverywhere(FaultKind.SYNC_FAILED, SimDisk::failSync)).isGreaterThan(20);
     }
 
     @Test
-    void failed_write_stops_the_log_and_loses_nothing_that_was_promised() {
+    void failed_write_stops_the_log_and_loses_nothing_that_was_synced() {
         assertThat(failEverywhere(FaultKind.WRITE_FAILED, SimDisk::failWrite)).isGreaterThan(20);
     }
 
@@ -44,7 +44,7 @@ class FaultTest {
     }
 
     @Test
-    void full_disk_stops_the_log_and_loses_nothing_that_was_promised() {
+    void full_disk_stops_the_log_and_loses_nothing_that_was_synced() {
         long needed = bytesOfAWholeLife();
         int stopped = 0;
         for (long capacity = 0; capacity < needed; capacity += 200) {

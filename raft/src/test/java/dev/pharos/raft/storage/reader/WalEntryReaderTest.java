@@ -65,7 +65,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void what_was_replaced_later_is_passed_over() {
+    void overwritten_entries_are_skipped() {
         write(1, 1, 120);
         write(2, 50, 180);
         assertThat(past.read(READER, span(39, 1, 49), Long.MAX_VALUE)).isEqualTo(entries(1, 40, 49));
@@ -76,7 +76,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void a_log_that_began_anew_with_a_snapshot_is_read_behind_it() {
+    void a_log_that_restarted_with_a_snapshot_is_read_after_it() {
         write(1, 1, 120);
         Membership alone = Membership.ofVoters(1);
         SnapshotMarker installed = new SnapshotMarker(new EntryId(3, 60), alone);
@@ -86,7 +86,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void a_reader_goes_on_with_what_was_written_after_it_looked() {
+    void a_reader_continues_with_what_was_written_after_it_looked() {
         long read = 0;
         for (long written = 0; written < 300; ) {
             write(1, written + 1, written + 3);
@@ -98,7 +98,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void many_readers_each_have_a_place() {
+    void each_reader_has_its_own_position() {
         write(1, 1, 100);
         for (int turn = 0; turn < 20; turn++) {
             for (long reader = 1; reader <= 6; reader++) {
@@ -109,7 +109,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void entries_that_were_released_are_missed() {
+    void released_entries_are_reported_as_missing() {
         write(1, 1, 200);
         log.persist(List.of(WalWrite.of(new SnapshotMarker(new EntryId(1, 190), Membership.ofVoters(1)))));
         long first = log.release(190, Long.MAX_VALUE);
@@ -130,7 +130,7 @@ class WalEntryReaderTest {
     }
 
     @Test
-    void an_entry_that_was_never_written_is_missed() {
+    void an_entry_that_was_never_written_is_reported_as_missing() {
         write(1, 1, 5);
         assertThat(past.read(READER, span(5, 1, 6), Long.MAX_VALUE)).isEmpty();
         assertThat(past.read(READER, new EntrySpan(new EntryId(1, 2), 2, 5), Long.MAX_VALUE))

@@ -49,14 +49,14 @@ class RecordFormatTest {
     }
 
     @Test
-    void segment_goes_on_with_the_checksum_of_the_one_before() {
+    void segment_continues_with_the_checksum_of_the_one_before() {
         RecordWriter out = new RecordWriter(0x7F);
         out.crc();
         assertThat(hex(out)).isEqualTo("0400000000000084" + "0804107f" + "00000000");
     }
 
     @Test
-    void what_was_written_is_read() {
+    void records_survive_a_round_trip() {
         SplittableRandom random = new SplittableRandom(5);
         RecordWriter out = new RecordWriter(77);
         List<Entry> entries = new ArrayList<>();

@@ -15,7 +15,7 @@ class RunningCrcTest {
     }
 
     @Test
-    void it_goes_on_from_any_value_as_if_it_had_never_stopped() {
+    void checksum_can_resume_from_any_value() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 1_000; round++) {
             byte[] bytes = new byte[1 + random.nextInt(100)];

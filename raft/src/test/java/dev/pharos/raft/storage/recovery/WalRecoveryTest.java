@@ -55,7 +55,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void log_is_not_made_over_another_and_not_read_where_there_is_none() {
+    void existing_log_is_not_overwritten_and_missing_log_is_not_read() {
         try (MemberStorage storage = storage()) {
             assertThat(storage.exists()).isFalse();
             assertThatThrownBy(storage::recover).hasMessageContaining("no log");
@@ -66,7 +66,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void the_head_of_a_log_says_whose_it_is_without_opening_it() {
+    void identity_is_read_from_the_head_without_opening_the_log() {
         try (MemberStorage storage = storage()) {
             assertThat(storage.identity()).isEmpty();
             storage.create(IDENTITY);
@@ -75,7 +75,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void a_damaged_head_is_nobodys() {
+    void a_damaged_head_has_no_identity() {
         storage().create(IDENTITY).log().close();
         try (DiskFile file = log.open(FIRST)) {
             file.write(ByteBuffer.wrap(new byte[] {77}), 20);
@@ -86,7 +86,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void snapshots_without_their_log_are_no_new_member() {
+    void snapshots_without_a_log_are_not_treated_as_a_new_member() {
         try (MemberStorage storage = storage()) {
             storage.snapshots().save(new Snapshot(new EntryId(1, 5), Membership.ofVoters(7), Payload.EMPTY));
             assertThatThrownBy(() -> storage.create(IDENTITY)).hasMessageContaining("log is missing");
@@ -108,7 +108,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void hard_state_that_goes_back_to_an_older_term_is_an_entry_in_disguise() {
+    void hard_state_with_an_older_term_is_detected_as_a_corrupt_entry() {
         write(out -> {
             out.entry(entry(3, 1));
             out.hardState(new HardState(3, 2, 1));
@@ -118,7 +118,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void entry_in_place_of_a_committed_one_is_a_hard_state_in_disguise() {
+    void entry_that_overwrites_a_committed_one_is_detected_as_a_corrupt_hard_state() {
         write(out -> {
             out.entry(entry(3, 1));
             out.entry(entry(3, 2));
@@ -129,7 +129,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void entries_older_than_the_snapshot_before_them_are_what_etcd_did_not_cut() {
+    void stale_entries_that_etcd_left_after_a_snapshot_are_ignored() {
         write(out -> {
             out.marker(new SnapshotMarker(new EntryId(4, 9), Membership.ofVoters(7)));
             out.entry(entry(3, 10));
@@ -169,7 +169,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void entry_with_a_lower_index_replaces_all_behind_it() {
+    void entry_with_a_lower_index_replaces_all_after_it() {
         write(out -> {
             LongStream.rangeClosed(1, 5).forEach(index -> out.entry(entry(1, index)));
             out.entry(entry(2, 3));
@@ -195,7 +195,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void commit_index_behind_the_last_entry_is_refused() {
+    void commit_index_after_the_last_entry_is_refused() {
         write(out -> {
             out.entry(entry(1, 1));
             out.hardState(new HardState(1, 1, 2));
@@ -214,7 +214,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void marker_without_a_usable_snapshot_that_the_log_does_without_is_passed_over() {
+    void marker_without_a_usable_snapshot_that_the_log_does_without_is_skipped() {
         write(out -> {
             out.entry(entry(1, 1));
             out.entry(entry(1, 2));
@@ -253,7 +253,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void what_is_older_than_the_oldest_snapshot_is_not_read_unless_no_snapshot_can_be_used() {
+    void records_before_the_oldest_snapshot_are_read_only_if_no_snapshot_is_usable() {
         fillThreeSegments(log, IDENTITY);
         try (MemberStorage storage = storage()) {
             storage.recover()
@@ -291,7 +291,7 @@ class WalRecoveryTest {
     }
 
     @Test
-    void half_made_log_is_none_and_is_made_anew() {
+    void partly_created_log_is_ignored_and_created_again() {
         log.cutPowerAfterWrites(4);
         assertThatThrownBy(() -> storage().create(IDENTITY)).isInstanceOf(StorageException.class);
         log.crash(new SplittableRandom(1), CrashMode.KEEP_ALL);

@@ -40,7 +40,7 @@ class SegmentChainTest {
     }
 
     @Test
-    void so_many_segments_stay_as_are_to_be_kept() {
+    void the_configured_number_of_segments_is_kept() {
         chain.marked(200, 2);
         assertThat(chain.release(200, 3)).isEmpty();
         assertThat(chain.release(200, 2)).containsExactly(FIRST);

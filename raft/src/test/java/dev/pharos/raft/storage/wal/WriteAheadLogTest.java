@@ -100,7 +100,7 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void background_that_takes_no_work_only_costs_the_spare() {
+    void rejected_background_task_only_prevents_preallocation() {
         WriteAheadLog log = WriteAheadLog.create(
                 new WalDirectory(disk, disk.lock(), WalOptions.ofSegmentBytes(4096), task -> {
                     throw new RejectedExecutionException("closed");
@@ -119,7 +119,7 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void released_segments_are_gone_for_good() {
+    void released_segments_are_gone_permanently() {
         WriteAheadLog log = create(4096);
         log.persist(List.of(WalWrite.of(new HardState(1, 1, 0), entries(1, 1, 60))));
         log.persist(List.of(WalWrite.of(new SnapshotMarker(new EntryId(1, 60), Membership.ofVoters(1)))));

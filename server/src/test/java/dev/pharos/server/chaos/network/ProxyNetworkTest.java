@@ -99,7 +99,7 @@ class ProxyNetworkTest {
     }
 
     @Test
-    void whoever_is_no_member_does_not_get_through() throws IOException {
+    void non_members_are_rejected() throws IOException {
         try (ProxyNetwork strange = new ProxyNetwork(new SplittableRandom(1))) {
             int gate = strange.open("two", two.getLocalPort(), () -> 0);
             try (Socket stranger = new Socket(InetAddress.getLoopbackAddress(), gate)) {
