@@ -34,7 +34,7 @@ final class DocumentsTest {
         for (Path document : documents()) {
             for (String link : found(LINK, prose(document))) {
                 links++;
-                if (!link.contains("://") && !leadsSomewhere(document, link)) {
+                if (!link.contains("://") && !isValidLink(document, link)) {
                     broken.add(ROOT.relativize(document) + ": " + link);
                 }
             }
@@ -81,7 +81,7 @@ final class DocumentsTest {
         }
     }
 
-    private static boolean leadsSomewhere(Path document, String link) throws IOException {
+    private static boolean isValidLink(Path document, String link) throws IOException {
         int hash = link.indexOf('#');
         String file = hash < 0 ? link : link.substring(0, hash);
         Path target = file.isEmpty() ? document : document.resolveSibling(file).normalize();

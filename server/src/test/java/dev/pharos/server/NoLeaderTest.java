@@ -68,7 +68,7 @@ class NoLeaderTest {
         cluster.close();
     }
 
-    private void leaveAlone() throws Exception {
+    private void stopOtherMembers() throws Exception {
         for (LocalServer member : cluster.members()) {
             if (member != follower) {
                 member.stop();
@@ -88,7 +88,7 @@ class NoLeaderTest {
         assertThat(renewals.next().getTTL()).isEqualTo(3600);
         RecordingStreamObserver<LeaderResponse> observing = observe(leaderRequired);
 
-        leaveAlone();
+        stopOtherMembers();
 
         assertThat(watching.end()).isEqualTo(NO_LEADER);
         assertThat(renewals.end()).isEqualTo(NO_LEADER);
@@ -136,7 +136,7 @@ class NoLeaderTest {
 
     @Test
     void calls_and_health_checks_report_that_there_is_no_leader() throws Exception {
-        leaveAlone();
+        stopOtherMembers();
         RecordingStreamObserver<LeaseKeepAliveResponse> renewals = new RecordingStreamObserver<>();
         StreamObserver<LeaseKeepAliveRequest> renewing =
                 LeaseGrpc.newStub(client.channel()).leaseKeepAlive(renewals);

@@ -71,12 +71,12 @@ final class CatchUpLoad {
         MemberProcess absent = miss(Traffic.of(KVGrpc.getPutMethod(), Requests.puts(entries, 16, valueBytes)), entries);
         if (demand == Demand.HALF) {
             double half = before / 2;
-            Sum meanwhile =
-                    comeBack(absent, connections -> OpenLoop.run(connections, PUTS, half, LoadLength.seconds(seconds)));
+            Sum meanwhile = measureCatchUp(
+                    absent, connections -> OpenLoop.run(connections, PUTS, half, LoadLength.seconds(seconds)));
             recorder.add(name + ": share of what is wanted", meanwhile.perSecond() / half);
             return;
         }
-        Sum meanwhile = comeBack(absent, all);
+        Sum meanwhile = measureCatchUp(absent, all);
         double usual = (before + baselineRate(all)) / 2;
         recorder.add(name + ": puts of three members before and after, /s", usual);
         recorder.add(name + ": share of that until it is back", meanwhile.perSecond() / usual);
@@ -112,7 +112,7 @@ final class CatchUpLoad {
                 parts.stream().mapToLong(LoadResult::failures).sum());
     }
 
-    private Sum comeBack(MemberProcess absent, Load load) throws InterruptedException {
+    private Sum measureCatchUp(MemberProcess absent, Load load) throws InterruptedException {
         MemberProcess leader = cluster.leader();
         long begun = System.nanoTime();
         absent.start();

@@ -29,8 +29,8 @@ final class StartLoads {
         run.add(Row.FIRST_P50, paced.percentile(0.5) / 1e6);
         run.add(Row.FIRST_P99, paced.percentile(0.99) / 1e6);
         run.add(Row.FIRST_MAX, paced.max() / 1e6);
-        run.add(Row.FIRST_OVER_50, over(paced, 50));
-        run.add(Row.FIRST_OVER_200, over(paced, 200));
+        run.add(Row.FIRST_OVER_50, countSlowerThan(paced, 50));
+        run.add(Row.FIRST_OVER_200, countSlowerThan(paced, 200));
         run.restartUnasked();
         cpu = run.usage().cpuSeconds();
         Latencies burst = burst(run).latencies();
@@ -38,11 +38,11 @@ final class StartLoads {
         run.add(Row.BURST_P50, burst.percentile(0.5) / 1e6);
         run.add(Row.BURST_P99, burst.percentile(0.99) / 1e6);
         run.add(Row.BURST_MAX, burst.max() / 1e6);
-        run.add(Row.BURST_OVER_50, over(burst, 50));
-        run.add(Row.BURST_OVER_200, over(burst, 200));
+        run.add(Row.BURST_OVER_50, countSlowerThan(burst, 50));
+        run.add(Row.BURST_OVER_200, countSlowerThan(burst, 200));
     }
 
-    private static double over(Latencies latencies, long millis) {
+    private static double countSlowerThan(Latencies latencies, long millis) {
         return (double) latencies.over(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 

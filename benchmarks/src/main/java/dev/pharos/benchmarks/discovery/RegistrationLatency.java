@@ -45,10 +45,10 @@ final class RegistrationLatency {
             client = Client.connect(endpoint);
             discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
             view = discovery.service(SERVICE);
-            view.addListener((before, after) -> look(after));
+            view.addListener((before, after) -> onSnapshot(after));
         }
 
-        private synchronized void look(ServiceSnapshot snapshot) {
+        private synchronized void onSnapshot(ServiceSnapshot snapshot) {
             long now = System.nanoTime();
             wishes.removeIf(
                     wish -> wish.wanted().test(snapshot) && wish.seenAt().complete(now));
@@ -57,7 +57,7 @@ final class RegistrationLatency {
         synchronized CompletableFuture<Long> until(Predicate<ServiceSnapshot> wanted) {
             Wish wish = new Wish(wanted, new CompletableFuture<>());
             wishes.add(wish);
-            look(view.snapshot());
+            onSnapshot(view.snapshot());
             return wish.seenAt();
         }
 

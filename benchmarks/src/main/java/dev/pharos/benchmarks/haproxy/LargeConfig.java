@@ -48,7 +48,7 @@ final class LargeConfig {
     }
 
     void measure(int services, int instances) throws IOException, InterruptedException {
-        RegistrySnapshot before = world(services, instances);
+        RegistrySnapshot before = registrySnapshot(services, instances);
         RegistrySnapshot after = before.with(name(0), before.members(name(0)).with(instance(name(0), 0, 50)));
         TemplateRenderer renderer = new TemplateRenderer(
                 List.of(template("haproxy.cfg"), template("routes.map")),
@@ -60,7 +60,7 @@ final class LargeConfig {
         List<TextFile> files = time("rendered", () -> renderer.render(before).files());
         String text = files.get(0).text();
         String changed = renderer.render(after).files().get(0).text();
-        judge(files);
+        measureValidation(files);
         try (RunningHaproxy proxy = RunningHaproxy.open(
                 RunningHaproxyOptions.master(folder.resolve("none").toString()).withServers(ServerUpdates.STAY))) {
             UpdatePlan plan = time("one change planned", () -> proxy.plan(text, changed));
@@ -74,7 +74,7 @@ final class LargeConfig {
         return new Template(Template.SHIPPED + name, folder.resolve(name));
     }
 
-    private void judge(List<TextFile> files) throws IOException, InterruptedException {
+    private void measureValidation(List<TextFile> files) throws IOException, InterruptedException {
         long begun = System.nanoTime();
         CommandResult commandResult = validator.validate(files);
         out.printf(
@@ -109,7 +109,7 @@ final class LargeConfig {
         return result;
     }
 
-    private static RegistrySnapshot world(int services, int instances) {
+    private static RegistrySnapshot registrySnapshot(int services, int instances) {
         TreeMap<String, ServiceSnapshot> all = new TreeMap<>();
         for (int i = 0; i < services; i++) {
             ServiceSnapshot snapshot = ServiceSnapshot.EMPTY;

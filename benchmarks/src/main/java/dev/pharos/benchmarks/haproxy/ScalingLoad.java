@@ -51,7 +51,7 @@ final class ScalingLoad {
                     .admin()
                     .updateSettings(SERVICE, former -> new ServiceSettings(Map.of("port", "127.0.0.1:" + port)));
             while (running.size() < FEWEST) {
-                come(discovery);
+                addInstance(discovery);
             }
             process.await(new ServerNameClient(port));
             long reloads = process.count("reloaded");
@@ -60,7 +60,7 @@ final class ScalingLoad {
             boolean grows = true;
             for (int event = 0; event < events; event++) {
                 if (grows) {
-                    come(discovery);
+                    addInstance(discovery);
                 } else {
                     running.remove().leave();
                 }
@@ -77,7 +77,7 @@ final class ScalingLoad {
         }
     }
 
-    private void come(DiscoveryClient discovery) {
+    private void addInstance(DiscoveryClient discovery) {
         started++;
         NamedWebServer server = new NamedWebServer("i" + started);
         Registration registration = discovery.register(RegistrationRequest.of(SERVICE)

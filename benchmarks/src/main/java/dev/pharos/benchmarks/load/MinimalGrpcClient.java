@@ -73,10 +73,10 @@ final class MinimalGrpcClient implements TcpClientLoop.Receiver {
             case Frames.DATA -> message(stream, payload);
             case Frames.HEADERS -> {
                 if ((flags & Frames.END_STREAM) != 0) {
-                    over(stream);
+                    onStreamEnded(stream);
                 }
             }
-            case Frames.RST_STREAM -> over(stream);
+            case Frames.RST_STREAM -> onStreamEnded(stream);
             case Frames.GOAWAY -> ended();
             case Frames.SETTINGS -> {
                 if ((flags & Frames.ACK) == 0) {
@@ -102,7 +102,7 @@ final class MinimalGrpcClient implements TcpClientLoop.Receiver {
         }
     }
 
-    private void over(int stream) {
+    private void onStreamEnded(int stream) {
         Consumer<Boolean> listener = open.remove(stream);
         if (listener != null) {
             listener.accept(false);

@@ -16,12 +16,12 @@ import java.util.Random;
 record Changes(long large, long small, long smallKeys) implements BucketRows {
     private static final int LARGE_BYTES = 4096;
     private static final int SMALL_BYTES = 256;
-    private static final Bytes STOCK = stock();
+    private static final Bytes STOCK = randomBytes();
 
     /** A prime number, so that every key occurs. */
     private static final long STRIDE = 1_000_003;
 
-    private static Bytes stock() {
+    private static Bytes randomBytes() {
         byte[] bytes = new byte[16 << 20];
         new Random(1).nextBytes(bytes);
         return Bytes.wrapUnsafe(bytes);

@@ -35,7 +35,7 @@ final class PostSyncActions {
     void take(RoundResult result) {
         StatusReport report = reports.get();
         write(report);
-        tell(report.silence());
+        logRegistryState(report.silence());
         long newest = report.state().last().map(LastChange::generation).orElse(0L);
         if (newest != known) {
             hook.ifPresent(HookRunner::signal);
@@ -51,7 +51,7 @@ final class PostSyncActions {
         }
     }
 
-    private void tell(Optional<Problem> silence) {
+    private void logRegistryState(Optional<Problem> silence) {
         if (silence.isPresent() && !isSilent) {
             LOG.log(System.Logger.Level.WARNING, silence.get().text());
         } else if (silence.isEmpty() && isSilent) {

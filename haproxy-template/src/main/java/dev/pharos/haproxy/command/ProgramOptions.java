@@ -101,10 +101,10 @@ final class ProgramOptions {
         RunningHaproxyOptions options = reload != null && stats != null
                 ? RunningHaproxyOptions.stats(stats, Reloader.withCommand(List.of("/bin/sh", "-c", reload)))
                 : RunningHaproxyOptions.master(master != null ? master : defaultMaster);
-        return new HaproxyTarget(treated(options));
+        return new HaproxyTarget(withServerOptions(options));
     }
 
-    private RunningHaproxyOptions treated(RunningHaproxyOptions options) {
+    private RunningHaproxyOptions withServerOptions(RunningHaproxyOptions options) {
         return options.withDrainTime(drain).withServers(staticServers ? ServerUpdates.STAY : ServerUpdates.COME_AND_GO);
     }
 
@@ -126,6 +126,6 @@ final class ProgramOptions {
         }
         String address = master != null ? master : defaultMaster;
         ChildHaproxyTarget.Start start = new ChildHaproxyTarget.Start(exec, address, config, pidFile);
-        return new ChildHaproxyTarget(start, treated(RunningHaproxyOptions.master(address)), whenEnded);
+        return new ChildHaproxyTarget(start, withServerOptions(RunningHaproxyOptions.master(address)), whenEnded);
     }
 }

@@ -142,7 +142,7 @@ final class RunCommand implements Callable<Integer> {
             SyncPipeline pipeline = options.delivery(target);
             Synchronizer synchronizer = new Synchronizer(registry, pipeline, state, syncStatus);
             if (once) {
-                return once(debouncer, synchronizer, syncStatus);
+                return runOnce(debouncer, synchronizer, syncStatus);
             }
             registry.enableDrainAcks();
             Instant start = Instant.now();
@@ -157,7 +157,7 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private int once(Debouncer debouncer, Synchronizer synchronizer, SyncStatus syncStatus)
+    private int runOnce(Debouncer debouncer, Synchronizer synchronizer, SyncStatus syncStatus)
             throws InterruptedException {
         long end = System.nanoTime() + options.timeout.toNanos();
         while (System.nanoTime() < end) {

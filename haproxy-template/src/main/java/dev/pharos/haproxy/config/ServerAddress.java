@@ -14,12 +14,12 @@ public record ServerAddress(String host, String port) {
         String plain = word.startsWith("ipv4@") || word.startsWith("ipv6@") ? word.substring("ipv4@".length()) : word;
         int colon = plain.lastIndexOf(':');
         if (colon < 0 || plain.endsWith("]")) {
-            return new ServerAddress(bare(plain), "");
+            return new ServerAddress(withoutBrackets(plain), "");
         }
-        return new ServerAddress(bare(plain.substring(0, colon)), plain.substring(colon + 1));
+        return new ServerAddress(withoutBrackets(plain.substring(0, colon)), plain.substring(colon + 1));
     }
 
-    private static String bare(String host) {
+    private static String withoutBrackets(String host) {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 

@@ -50,7 +50,7 @@ public final class AtomicFileWriter {
         try {
             for (TextFile file : files) {
                 prepare(file.path());
-                write(aside(file.path()), file.text());
+                write(temporaryPath(file.path()), file.text());
             }
             for (int i = files.size() - 1; i >= 0; i--) {
                 Path place = files.get(i).path();
@@ -60,13 +60,13 @@ public final class AtomicFileWriter {
             }
         } catch (IOException failure) {
             for (TextFile changed : before) {
-                write(aside(changed.path()), changed.text());
+                write(temporaryPath(changed.path()), changed.text());
                 swap(changed);
             }
             throw failure;
         } finally {
             for (TextFile file : files) {
-                Files.deleteIfExists(aside(file.path()));
+                Files.deleteIfExists(temporaryPath(file.path()));
             }
         }
     }
@@ -79,13 +79,13 @@ public final class AtomicFileWriter {
         }
     }
 
-    private static Path aside(Path file) throws IOException {
-        Path real = real(file);
+    private static Path temporaryPath(Path file) throws IOException {
+        Path real = resolveLinks(file);
         return real.resolveSibling("." + real.getFileName() + ".new");
     }
 
     /** Resolves symbolic links, so that the target is replaced and not the link. */
-    private static Path real(Path file) throws IOException {
+    private static Path resolveLinks(Path file) throws IOException {
         return Files.exists(file) ? file.toRealPath() : file;
     }
 
@@ -105,8 +105,8 @@ public final class AtomicFileWriter {
     }
 
     private static void swap(TextFile file) throws IOException {
-        Path place = real(file.path());
-        Path aside = aside(file.path());
+        Path place = resolveLinks(file.path());
+        Path aside = temporaryPath(file.path());
         try {
             if (Files.exists(place)) {
                 keepOwnerAndMode(place, aside);

@@ -127,7 +127,7 @@ public final class LineDiff {
                 }
                 furthest[max + k] = x;
                 if (x >= length && x - k >= others) {
-                    retrace(start, length, others, history);
+                    backtrack(start, length, others, history);
                     return;
                 }
             }
@@ -138,7 +138,7 @@ public final class LineDiff {
         return k == -steps || (k != steps && furthest[max + k - 1] < furthest[max + k + 1]);
     }
 
-    private void retrace(int start, int length, int others, List<int[]> history) {
+    private void backtrack(int start, int length, int others, List<int[]> history) {
         int x = length;
         int y = others;
         for (int steps = history.size() - 1; steps >= 0; steps--) {

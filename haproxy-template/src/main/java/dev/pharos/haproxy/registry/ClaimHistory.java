@@ -116,7 +116,7 @@ final class ClaimHistory implements AutoCloseable {
         }
         writing = client.kv().async().commit(all).whenComplete((done, failure) -> {
             if (failure != null) {
-                complain(failure);
+                logFailure(failure);
             }
         });
     }
@@ -151,7 +151,7 @@ final class ClaimHistory implements AutoCloseable {
     /**
      * Logs each reason once. Without records, the age of the settings counts, which has the same result in most cases.
      */
-    private void complain(Throwable failure) {
+    private void logFailure(Throwable failure) {
         String reason = String.valueOf(failure.getMessage());
         if (!reason.equals(complaint)) {
             complaint = reason;

@@ -39,7 +39,7 @@ final class ConsumerAckPublisher implements AutoCloseable {
     /** Publishes that these are the services as HAProxy uses them now. */
     void tell(Map<String, ServiceSnapshot> services) {
         services.forEach((service, snapshot) -> notices.compute(service, (same, known) -> {
-            Set<String> leaving = leaving(snapshot);
+            Set<String> leaving = drainingIds(snapshot);
             String seen = ConsumerAck.of(snapshot).encode();
             if (known == null) {
                 return new PublishedAck(
@@ -59,7 +59,7 @@ final class ConsumerAckPublisher implements AutoCloseable {
         });
     }
 
-    private static Set<String> leaving(ServiceSnapshot snapshot) {
+    private static Set<String> drainingIds(ServiceSnapshot snapshot) {
         return snapshot.instances().stream()
                 .filter(instance -> instance.status() == InstanceStatus.DRAINING)
                 .map(ServiceInstance::id)

@@ -38,7 +38,7 @@ final class InstanceRetention {
     ServiceSnapshot judge(ServiceSnapshot now, long nanos) {
         // A service that has disappeared completely has no settings any more; the last ones apply.
         settings = now.isEmpty() ? settings : now.settings();
-        learn(now, nanos);
+        recordInstances(now, nanos);
         if (now.available().size() >= minimum()) {
             known.keySet().removeIf(id -> now.find(id).isEmpty());
             return now;
@@ -55,7 +55,7 @@ final class InstanceRetention {
         return kept == now ? now : kept.with(settings);
     }
 
-    private void learn(ServiceSnapshot now, long nanos) {
+    private void recordInstances(ServiceSnapshot now, long nanos) {
         for (ServiceInstance instance : now.instances()) {
             if (instance.isAvailable()) {
                 known.put(instance.id(), new KnownInstance(instance, nanos));

@@ -61,7 +61,7 @@ final class RetainedInstancesFile {
             return snapshot;
         }
 
-        private boolean isLike(RetainedInstances other) {
+        private boolean hasSameContent(RetainedInstances other) {
             return settings.equals(other.settings) && instances.equals(other.instances);
         }
     }
@@ -82,7 +82,7 @@ final class RetainedInstancesFile {
         SortedMap<String, RetainedInstances> now = new TreeMap<>();
         services.forEach((name, snapshot) -> RetainedInstances.of(snapshot).ifPresent(retainedInstances -> {
             RetainedInstances before = saved.get(name);
-            now.put(name, before != null && before.isLike(retainedInstances) ? before : retainedInstances);
+            now.put(name, before != null && before.hasSameContent(retainedInstances) ? before : retainedInstances);
         }));
         if (!now.equals(saved)) {
             now.forEach((name, retainedInstances) -> {

@@ -45,7 +45,7 @@ final class PortConflicts {
                 .forEach(claim -> inOrder.add(claim.service()));
         inOrder.retainAll(conflicts.wanted.keySet());
         inOrder.addAll(conflicts.wanted.keySet());
-        inOrder.forEach(conflicts::judge);
+        inOrder.forEach(conflicts::checkBinds);
         return conflicts;
     }
 
@@ -82,7 +82,7 @@ final class PortConflicts {
             claim.ifPresentOrElse(
                     of -> wanted.computeIfAbsent(of.service(), first -> new ArrayList<>())
                             .add(bind),
-                    () -> takeForItself(bind));
+                    () -> reserveStaticBind(bind));
         }
     }
 
@@ -91,7 +91,7 @@ final class PortConflicts {
         return (":" + bind.address()).endsWith(":" + port.value());
     }
 
-    private void takeForItself(Bind bind) {
+    private void reserveStaticBind(Bind bind) {
         for (Bind other : taken) {
             if (ambiguity.isEmpty() && bind.isSameAs(other) && isAmbiguous(bind, other)) {
                 ambiguity = Optional.of(("%s binds %s, and so does %s: each would get some of the connections."
@@ -111,7 +111,7 @@ final class PortConflicts {
                 || one.options().contains("ssl") != other.options().contains("ssl");
     }
 
-    private void judge(String service) {
+    private void checkBinds(String service) {
         for (Bind bind : wanted.getOrDefault(service, List.of())) {
             Optional<String> obstacle = obstacle(bind);
             if (obstacle.isPresent()) {

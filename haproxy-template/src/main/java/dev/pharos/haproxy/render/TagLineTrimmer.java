@@ -34,8 +34,8 @@ final class TagLineTrimmer {
             if (end < 0) {
                 break;
             }
-            int behind = behindBlanks(end);
-            int before = beforeBlanks(open);
+            int behind = skipBlanks(end);
+            int before = lineStartBefore(open);
             boolean endsLine = behind == text.length() || isLineBreak(behind);
             if (endsLine && before >= 0 && text.charAt(open + 1) != '{') {
                 result.append(text, done, before).append(text, open, end);
@@ -91,7 +91,7 @@ final class TagLineTrimmer {
         return text.charAt(at) == ' ' || text.charAt(at) == '\t';
     }
 
-    private int behindBlanks(int from) {
+    private int skipBlanks(int from) {
         int at = from;
         while (at < text.length() && isBlank(at)) {
             at++;
@@ -100,7 +100,7 @@ final class TagLineTrimmer {
     }
 
     /** Returns the start of the line; -1 if there is other text before the tag. */
-    private int beforeBlanks(int open) {
+    private int lineStartBefore(int open) {
         int at = open;
         while (at > done && isBlank(at - 1)) {
             at--;

@@ -23,7 +23,8 @@ final class TemplateExceptionFactory {
         String word = word(failure);
         String file = file(Optional.ofNullable(failure.getFileName()).orElse(template), line, word);
         String source = line == 0 ? "" : files.line(file, line);
-        TemplateException error = new TemplateException(file, line, column(source, word), what(failure), source);
+        TemplateException error =
+                new TemplateException(file, line, column(source, word), describeFailure(failure), source);
         error.initCause(failure);
         return error;
     }
@@ -35,7 +36,7 @@ final class TemplateExceptionFactory {
                 : files.having(word, line).orElse(named);
     }
 
-    private static String what(PebbleException failure) {
+    private static String describeFailure(PebbleException failure) {
         if (failure instanceof RootAttributeNotFoundException unknown) {
             return "nothing is called \"" + unknown.getAttributeName() + "\" here";
         }

@@ -119,7 +119,7 @@ public final class RunningHaproxy implements AutoCloseable {
         if (plan.isEmpty()) {
             return new ApplyResult(Method.NOTHING, 0, List.of(), List.of(), Duration.ZERO);
         }
-        List<String> reasons = plan.isReload() ? plan.reasons() : carryOut(plan);
+        List<String> reasons = plan.isReload() ? plan.reasons() : executePlan(plan);
         if (reasons.isEmpty()) {
             return new ApplyResult(Method.COMMANDS, plan.steps().size(), reasons, List.of(), since(start));
         }
@@ -132,7 +132,7 @@ public final class RunningHaproxy implements AutoCloseable {
     }
 
     /** Executes the commands of a plan. Returns why HAProxy has to reload instead; empty if they succeeded. */
-    private List<String> carryOut(UpdatePlan plan) {
+    private List<String> executePlan(UpdatePlan plan) {
         UpdatePlan now = plan(
                 plan.wanted(),
                 plan.steps().stream()

@@ -39,18 +39,18 @@ final class ServerCommands {
     /** Adds a server. HAProxy creates it in maintenance and without health checks, so both are changed afterwards. */
     static List<RuntimeCommand> add(String server, ServerLine line) {
         ServerCommands add = new ServerCommands(server);
-        add.say(
+        add.addCommand(
                 "add server " + server + " " + line.address() + " "
                         + String.join(" ", line.options().without(NEEDLESS)) + defaults(line.options()),
                 ExpectedResponse.REGISTERED);
         if (line.options().has("check")) {
-            add.say("enable health " + server, ExpectedResponse.SILENCE);
+            add.addCommand("enable health " + server, ExpectedResponse.SILENCE);
         }
         if (line.options().has("agent-check")) {
-            add.say("enable agent " + server, ExpectedResponse.SILENCE);
+            add.addCommand("enable agent " + server, ExpectedResponse.SILENCE);
         }
         if (!line.isDisabled()) {
-            add.say("enable server " + server, ExpectedResponse.SILENCE);
+            add.addCommand("enable server " + server, ExpectedResponse.SILENCE);
         }
         return add.commands;
     }
@@ -82,7 +82,7 @@ final class ServerCommands {
         }
         String max = after.options().value("maxconn").orElse("0");
         if (!max.equals(before.options().value("maxconn").orElse("0"))) {
-            change.say("set maxconn server " + server + " " + max, ExpectedResponse.SILENCE);
+            change.addCommand("set maxconn server " + server + " " + max, ExpectedResponse.SILENCE);
         }
         // A server with weight 0 in the configuration is drained, and stays so even if its weight changes.
         if (!after.isDisabled() && (before.isDisabled() || before.weight().equals("0"))) {
@@ -93,7 +93,7 @@ final class ServerCommands {
 
     /** Changes the address. The result of earlier health checks doesn't apply to the new one. */
     private void move(ServerLine before, ServerLine after) {
-        say(
+        addCommand(
                 "set server " + server + " addr " + after.address().host() + " port "
                         + after.address().port(),
                 ExpectedResponse.ADDRESSED);
@@ -103,10 +103,10 @@ final class ServerCommands {
     }
 
     private void set(String what) {
-        say("set server " + server + " " + what, ExpectedResponse.SILENCE);
+        addCommand("set server " + server + " " + what, ExpectedResponse.SILENCE);
     }
 
-    private void say(String text, ExpectedResponse expected) {
+    private void addCommand(String text, ExpectedResponse expected) {
         commands.add(new RuntimeCommand(text, expected));
     }
 }

@@ -71,7 +71,7 @@ final class ServerDrainer {
         List<DrainingServer> late = due.stream()
                 .filter(drainingServer -> drainingServer.isOlderThan(drainNanos, now))
                 .toList();
-        tell(late, ServerCommands::cutOff);
+        sendToEach(late, ServerCommands::cutOff);
         late.stream()
                 .filter(drainingServer -> drainingServer.drain() == AfterDrain.KEPT)
                 .forEach(drainingServer -> going.remove(drainingServer.server()));
@@ -79,21 +79,21 @@ final class ServerDrainer {
         List<DrainingServer> idle = due.stream()
                 .filter(drainingServer -> drainingServer.drain() == AfterDrain.DELETED)
                 .toList();
-        List<String> answers = tell(idle, ServerCommands::delete);
+        List<String> answers = sendToEach(idle, ServerCommands::delete);
         due.forEach(drainingServer -> drainingServer.postponeCheck(now));
         for (int each = 0; each < idle.size(); each++) {
-            settle(idle.get(each), answers.get(each), now);
+            handleDeleteResponse(idle.get(each), answers.get(each), now);
         }
     }
 
-    private List<String> tell(List<DrainingServer> departures, Function<String, RuntimeCommand> command)
+    private List<String> sendToEach(List<DrainingServer> departures, Function<String, RuntimeCommand> command)
             throws IOException {
         return worker.ask(departures.stream()
                 .map(drainingServer -> command.apply(drainingServer.server()))
                 .toList());
     }
 
-    private void settle(DrainingServer drainingServer, String answer, long now) {
+    private void handleDeleteResponse(DrainingServer drainingServer, String answer, long now) {
         if (answer.contains("Server deleted") || answer.contains("No such server")) {
             going.remove(drainingServer.server());
         } else if (drainingServer.isOlderThan(drainNanos + TIMEOUT_AFTER_CUT_NANOS, now)) {

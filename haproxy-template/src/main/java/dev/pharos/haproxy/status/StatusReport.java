@@ -29,13 +29,13 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
             "the registry does not answer; everything goes on as it was, and follows no changes until it does";
 
     /** Returns whether the complete state of the registry is active. */
-    private boolean isWell() {
-        return trouble().isEmpty()
+    private boolean isHealthy() {
+        return currentProblem().isEmpty()
                 && state.heldSettings().isEmpty()
                 && state.conflicts().isEmpty();
     }
 
-    private Optional<Problem> trouble() {
+    private Optional<Problem> currentProblem() {
         return state.trouble().or(this::silence);
     }
 
@@ -56,8 +56,8 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
     public String json() {
         JsonObject text = new JsonObject();
         text.addProperty("at", at.toString());
-        text.addProperty("well", isWell());
-        trouble().ifPresent(problem -> {
+        text.addProperty("well", isHealthy());
+        currentProblem().ifPresent(problem -> {
             text.addProperty("trouble", problem.text());
             text.addProperty("troubleSince", problem.since().toString());
         });
@@ -98,7 +98,7 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
                         .append("\"} ")
                         .append(count)
                         .append('\n'));
-        gauge(text, "well", isWell() ? 1.0 : 0);
+        gauge(text, "well", isHealthy() ? 1.0 : 0);
         gauge(text, "registry_age_seconds", registryAge.toMillis() / 1000.0);
         gauge(text, "held_settings", state.heldSettings().size());
         gauge(text, "conflicts", state.conflicts().size());

@@ -79,7 +79,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
         try {
             RunningHaproxy.prepare(plan.wanted());
             Process process = new ProcessBuilder(command).inheritIO().start();
-            look(process.toHandle());
+            watchProcess(process.toHandle());
             while (!proxy.isThere() && process.isAlive() && System.nanoTime() - start < START.toNanos()) {
                 process.waitFor(10, TimeUnit.MILLISECONDS);
             }
@@ -94,7 +94,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
         return new ApplyResult(method, 0, plan.reasons(), troubles, Duration.ofNanos(System.nanoTime() - start));
     }
 
-    private void look(ProcessHandle process) {
+    private void watchProcess(ProcessHandle process) {
         master = Optional.of(process);
         var unused = process.onExit().thenRun(whenEnded);
     }
@@ -126,7 +126,7 @@ public final class ChildHaproxyTarget implements SyncTarget {
                 return false;
             }
             LOG.log(System.Logger.Level.INFO, "HAProxy runs already, as process {0}, and is taken over", "" + process);
-            ProcessHandle.of(process).ifPresent(this::look);
+            ProcessHandle.of(process).ifPresent(this::watchProcess);
             return true;
         } catch (IOException unknown) {
             return false;

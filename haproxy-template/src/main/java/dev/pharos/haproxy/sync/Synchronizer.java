@@ -79,7 +79,7 @@ public final class Synchronizer {
             ProcessLock lock = state.lock();
             try {
                 Optional<Generation> staying = pinnedGeneration();
-                return staying.isPresent() ? stay(staying.get()) : renew();
+                return staying.isPresent() ? deliverGeneration(staying.get()) : renew();
             } finally {
                 lock.close();
             }
@@ -108,7 +108,7 @@ public final class Synchronizer {
         return now.flatMap(number -> generationStore.find(number).or(generationStore::newest));
     }
 
-    private RoundResult stay(Generation generation) throws IOException, InterruptedException {
+    private RoundResult deliverGeneration(Generation generation) throws IOException, InterruptedException {
         return deliver(generation.revision(), onDisk(generation.files()), generation.files());
     }
 
@@ -150,7 +150,7 @@ public final class Synchronizer {
         UpdatePlan plan = plan(before, wanted);
         if (plan.isEmpty() && before.equals(wanted)) {
             status.count(Event.UNCHANGED);
-            settle(wanted);
+            markRunning(wanted);
             return RoundResult.WELL;
         }
         long now = System.nanoTime();
@@ -166,7 +166,7 @@ public final class Synchronizer {
         ApplyResult applyResult = pipeline.target().follow(plan);
         return applyResult.method() == Method.FAILED
                 ? restoreFiles(before, wanted, applyResult)
-                : conclude(revision, wanted, applyResult);
+                : finishRound(revision, wanted, applyResult);
     }
 
     private static List<TextFile> onDisk(List<TextFile> files) throws IOException {
@@ -208,15 +208,15 @@ public final class Synchronizer {
                 : List.of("nobody knows which configuration runs");
     }
 
-    private void settle(List<TextFile> wanted) {
+    private void markRunning(List<TextFile> wanted) {
         running = wanted;
         if (status.clearProblem()) {
             LOG.log(System.Logger.Level.INFO, "all is well again");
         }
     }
 
-    private RoundResult conclude(long revision, List<TextFile> wanted, ApplyResult applyResult) throws IOException {
-        settle(wanted);
+    private RoundResult finishRound(long revision, List<TextFile> wanted, ApplyResult applyResult) throws IOException {
+        markRunning(wanted);
         status.count(applyResult.method() == Method.RELOADED ? Event.RELOADED : Event.COMMANDS);
         String story = pinned.map(number -> "back to " + number + ", ").orElse("") + describe(applyResult);
         Generation generation = state.generationStore().add(revision, story, wanted);

@@ -13,7 +13,7 @@ final class ConfigValidatorTest {
     @TempDir
     private Path folder;
 
-    private CommandResult judge(String command) throws IOException, InterruptedException {
+    private CommandResult validateWith(String command) throws IOException, InterruptedException {
         return new ConfigValidator(command)
                 .validate(List.of(
                         new TextFile(folder.resolve("config"), "map " + folder.resolve("map")),
@@ -22,16 +22,17 @@ final class ConfigValidatorTest {
 
     @Test
     void the_program_sees_all_new_files_before_they_are_in_place() throws Exception {
-        CommandResult commandResult = judge("cat $(cut -d' ' -f2 {file}); cat {file}");
+        CommandResult commandResult = validateWith("cat $(cut -d' ' -f2 {file}); cat {file}");
         assertThat(commandResult).isEqualTo(new CommandResult(true, "the new onemap " + folder.resolve("map")));
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
     void a_rejection_includes_the_output_of_the_validator() throws Exception {
-        assertThat(judge("echo bad >&2; exit 1")).isEqualTo(new CommandResult(false, "bad"));
-        assertThat(judge("")).isEqualTo(new CommandResult(true, ""));
-        assertThat(judge("no-such-program {file}").words()).endsWith("not found; install it, or give its full path");
+        assertThat(validateWith("echo bad >&2; exit 1")).isEqualTo(new CommandResult(false, "bad"));
+        assertThat(validateWith("")).isEqualTo(new CommandResult(true, ""));
+        assertThat(validateWith("no-such-program {file}").words())
+                .endsWith("not found; install it, or give its full path");
     }
 
     @Test

@@ -59,7 +59,7 @@ final class RunningHaproxyTest {
 
     @Test
     void an_added_server_gets_traffic_without_a_reload() throws Exception {
-        ApplyResult applyResult = lead(BACKEND + a.line("") + b.line("weight 2"));
+        ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line("weight 2"));
 
         assertThat(applyResult.method()).isEqualTo(Method.COMMANDS);
         assertThat(applyResult.isAsWanted()).isTrue();
@@ -70,21 +70,22 @@ final class RunningHaproxyTest {
     @Test
     void changed_failure_detection_options_need_no_reload() throws Exception {
         String watched = "check fastinter 100ms observe layer4 error-limit 2 on-error sudden-death";
-        ApplyResult applyResult = lead(BACKEND + a.line(watched) + b.line(watched));
+        ApplyResult applyResult = applyBackends(BACKEND + a.line(watched) + b.line(watched));
 
         assertThat(applyResult.method()).isEqualTo(Method.COMMANDS);
         assertThat(applyResult.steps()).isOne();
-        assertThat(lead(BACKEND + a.line("") + b.line(watched)).method()).isEqualTo(Method.NOTHING);
+        assertThat(applyBackends(BACKEND + a.line("") + b.line(watched)).method())
+                .isEqualTo(Method.NOTHING);
     }
 
     @Test
     void a_removed_server_finishes_its_requests() throws Exception {
-        lead(BACKEND + a.line("") + b.line(""));
-        lead(BACKEND + a.line("weight 0") + b.line(""));
+        applyBackends(BACKEND + a.line("") + b.line(""));
+        applyBackends(BACKEND + a.line("weight 0") + b.line(""));
         CompletableFuture<String> slow = getSlow();
         b.awaitSlowRequest();
 
-        ApplyResult applyResult = lead(BACKEND + a.line(""));
+        ApplyResult applyResult = applyBackends(BACKEND + a.line(""));
 
         assertThat(applyResult.method()).isEqualTo(Method.COMMANDS);
         assertThat(visit()).containsExactly("a");
@@ -94,12 +95,12 @@ final class RunningHaproxyTest {
 
     @Test
     void a_server_that_comes_back_before_it_is_idle_serves_again() throws Exception {
-        lead(BACKEND + b.line(""));
+        applyBackends(BACKEND + b.line(""));
         CompletableFuture<String> slow = getSlow();
         b.awaitSlowRequest();
-        lead(BACKEND + a.line(""));
+        applyBackends(BACKEND + a.line(""));
 
-        ApplyResult applyResult = lead(BACKEND + a.line("") + b.line("weight 3"));
+        ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line("weight 3"));
 
         assertThat(applyResult.method()).isEqualTo(Method.COMMANDS);
         assertThat(visit()).containsExactlyInAnyOrder("a", "b");
@@ -113,11 +114,11 @@ final class RunningHaproxyTest {
         proxy.close();
         proxy = RunningHaproxy.open(
                 RunningHaproxyOptions.master(haproxy.master()).withDrainTime(Duration.ofMillis(100)));
-        lead(BACKEND + b.line(""));
+        applyBackends(BACKEND + b.line(""));
         CompletableFuture<String> slow = getSlow();
         b.awaitSlowRequest();
 
-        lead(BACKEND + a.line(""));
+        applyBackends(BACKEND + a.line(""));
 
         assertThat(slow).failsWithin(Duration.ofSeconds(30));
         awaitDeletion("b");
@@ -128,7 +129,8 @@ final class RunningHaproxyTest {
         String process = process();
         try (Traffic traffic = Traffic.start(haproxy.port(), 4)) {
             for (int change = 0; change < 100; change++) {
-                ApplyResult applyResult = lead(BACKEND + a.line("") + b.line("").replace(" b ", " b" + change + " "));
+                ApplyResult applyResult =
+                        applyBackends(BACKEND + a.line("") + b.line("").replace(" b ", " b" + change + " "));
                 assertThat(applyResult.reasons()).isEmpty();
                 traffic.awaitAnswers(10);
             }
@@ -142,11 +144,11 @@ final class RunningHaproxyTest {
     void a_server_serves_until_its_successor_does() throws Exception {
         try (Traffic traffic = Traffic.start(haproxy.port(), 4)) {
             for (int change = 0; change < 30; change++) {
-                lead(BACKEND + a.line("weight 0") + b.line(""));
+                applyBackends(BACKEND + a.line("weight 0") + b.line(""));
                 traffic.awaitAnswers(10);
-                lead(BACKEND + a.line("") + b.line("disabled"));
+                applyBackends(BACKEND + a.line("") + b.line("disabled"));
                 traffic.awaitAnswers(10);
-                lead(BACKEND + a.line(""));
+                applyBackends(BACKEND + a.line(""));
             }
             assertThat(traffic.failures()).isEmpty();
         }
@@ -157,7 +159,8 @@ final class RunningHaproxyTest {
         try (Traffic traffic = Traffic.start(haproxy.port(), 4)) {
             for (String balance : List.of("leastconn", "random", "roundrobin")) {
                 traffic.awaitAnswers(50);
-                ApplyResult applyResult = lead(BACKEND + "    balance " + balance + "\n" + a.line("") + b.line(""));
+                ApplyResult applyResult =
+                        applyBackends(BACKEND + "    balance " + balance + "\n" + a.line("") + b.line(""));
                 assertThat(applyResult.method()).isEqualTo(Method.RELOADED);
                 assertThat(applyResult.reasons()).singleElement().asString().contains("`balance " + balance + "`");
                 assertThat(applyResult.troubles()).isEmpty();
@@ -169,7 +172,7 @@ final class RunningHaproxyTest {
 
     @Test
     void a_rejected_configuration_leaves_the_old_one_running() throws Exception {
-        ApplyResult applyResult = lead(BACKEND + a.line("") + "    nonsense\n");
+        ApplyResult applyResult = applyBackends(BACKEND + a.line("") + "    nonsense\n");
 
         assertThat(applyResult.method()).isEqualTo(Method.FAILED);
         assertThat(applyResult.troubles()).singleElement().asString().contains("refused the configuration");
@@ -181,7 +184,7 @@ final class RunningHaproxyTest {
         HaproxyWorker worker = HaproxyWorker.at(ControlSocket.ofWorker(haproxy.stats()));
         worker.ask(List.of(RuntimeCommand.ask("add server app/b 127.0.0.1:1")));
 
-        ApplyResult applyResult = lead(BACKEND + a.line("") + b.line(""));
+        ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line(""));
 
         assertThat(applyResult.method()).isEqualTo(Method.RELOADED);
         assertThat(applyResult.reasons()).singleElement().asString().contains("Already exists");
@@ -208,15 +211,15 @@ final class RunningHaproxyTest {
     void a_reload_preserves_down_states_and_configured_values() throws Exception {
         int nobody = RealHaproxy.freePort();
         String dead = "    server dead 127.0.0.1:" + nobody + " check inter 1h fastinter 1h downinter 1h\n";
-        lead(BACKEND + a.line("") + "    server dead 127.0.0.1:" + nobody + "\n");
-        lead(BACKEND + a.line("weight 9") + dead);
+        applyBackends(BACKEND + a.line("") + "    server dead 127.0.0.1:" + nobody + "\n");
+        applyBackends(BACKEND + a.line("weight 9") + dead);
         HaproxyWorker worker = HaproxyWorker.at(ControlSocket.ofWorker(haproxy.stats()));
         worker.ask(List.of(
                 RuntimeCommand.ask("set server app/dead health down"),
                 RuntimeCommand.ask("set server app/a weight 3")));
 
         ApplyResult applyResult =
-                lead(BACKEND + "    balance leastconn\n" + b.line("").replace(" b ", " a ") + dead);
+                applyBackends(BACKEND + "    balance leastconn\n" + b.line("").replace(" b ", " a ") + dead);
 
         assertThat(applyResult.troubles()).isEmpty();
         assertThat(visit()).containsExactly("b");
@@ -225,22 +228,22 @@ final class RunningHaproxyTest {
     @Test
     void static_mode_fills_spare_servers() throws Exception {
         String spare = "    server s%d 127.0.0.1:%d check %s\n";
-        lead(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, 1, "disabled"));
+        applyBackends(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, 1, "disabled"));
         proxy.close();
         proxy = RunningHaproxy.open(
                 RunningHaproxyOptions.master(haproxy.master()).withServers(ServerUpdates.STAY));
 
         ApplyResult filled =
-                lead(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, b.port(), "weight 2"));
+                applyBackends(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, b.port(), "weight 2"));
         assertThat(filled.method()).isEqualTo(Method.COMMANDS);
         assertThat(visit()).containsExactlyInAnyOrder("a", "b");
 
         ApplyResult emptied =
-                lead(BACKEND + spare.formatted(1, a.port(), "disabled") + spare.formatted(2, b.port(), ""));
+                applyBackends(BACKEND + spare.formatted(1, a.port(), "disabled") + spare.formatted(2, b.port(), ""));
         assertThat(emptied.method()).isEqualTo(Method.COMMANDS);
         assertThat(visit()).containsExactly("b");
 
-        ApplyResult grown = lead(BACKEND + spare.formatted(2, b.port(), "") + a.line(""));
+        ApplyResult grown = applyBackends(BACKEND + spare.formatted(2, b.port(), "") + a.line(""));
         assertThat(grown.method()).isEqualTo(Method.RELOADED);
         assertThat(grown.reasons().get(0)).startsWith("this HAProxy cannot add or remove servers");
     }
@@ -250,13 +253,14 @@ final class RunningHaproxyTest {
         proxy.close();
         proxy = RunningHaproxy.open(
                 RunningHaproxyOptions.stats(haproxy.stats(), Reloader.withSignal(haproxy.pidFile())));
-        assertThat(lead(BACKEND + "    balance leastconn\n" + a.line("")).method())
+        assertThat(applyBackends(BACKEND + "    balance leastconn\n" + a.line(""))
+                        .method())
                 .isEqualTo(Method.RELOADED);
 
         proxy.close();
         List<String> failing = List.of("sh", "-c", "echo no such unit; exit 3");
         proxy = RunningHaproxy.open(RunningHaproxyOptions.stats(haproxy.stats(), Reloader.withCommand(failing)));
-        assertThat(lead(BACKEND + a.line("")).troubles())
+        assertThat(applyBackends(BACKEND + a.line("")).troubles())
                 .singleElement()
                 .asString()
                 .endsWith("failed with 3: no such unit");
@@ -269,14 +273,14 @@ final class RunningHaproxyTest {
         proxy = RunningHaproxy.open(
                 RunningHaproxyOptions.stats(haproxy.stats(), Reloader.withSignal(haproxy.pidFile())));
 
-        ApplyResult applyResult = lead(BACKEND + a.line("") + b.line(""));
+        ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line(""));
 
         assertThat(applyResult.method()).isEqualTo(Method.FAILED);
         assertThat(applyResult.troubles()).singleElement().asString().startsWith("nobody answers at ");
         assertThat(proxy.drift(running)).singleElement().asString().startsWith("nobody answers at ");
     }
 
-    private ApplyResult lead(String backends) throws InterruptedException {
+    private ApplyResult applyBackends(String backends) throws InterruptedException {
         String wanted = haproxy.text(backends);
         UpdatePlan plan = proxy.plan(running, wanted);
         haproxy.write(wanted);

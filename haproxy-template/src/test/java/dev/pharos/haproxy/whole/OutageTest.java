@@ -133,8 +133,8 @@ final class OutageTest {
             process.awaitServers("both", Set.of("a", "b"));
 
             process.close();
-            lose(client, "alone");
-            lose(client, "both");
+            deleteService(client, "alone");
+            deleteService(client, "both");
             for (int start = 0; start < 2; start++) {
                 process = startGenerator();
                 process.awaitServers("both", Set.of("a", "b"));
@@ -158,7 +158,7 @@ final class OutageTest {
                                 .toUtf8());
     }
 
-    private static void lose(Client client, String service) {
+    private static void deleteService(Client client, String service) {
         client.kv().delete(Delete.prefix(DiscoveryKeys.defaults().servicePrefix(service)));
     }
 

@@ -42,7 +42,7 @@ class InstallCrashTest {
     }
 
     /** What the Raft library does at startup if its log starts with the snapshot. */
-    private static void goOn(MemberUnderTest member, Snapshot snapshot) {
+    private static void restoreIfBehind(MemberUnderTest member, Snapshot snapshot) {
         if (member.applied() < snapshot.at().index()) {
             member.restore(snapshot);
         }
@@ -53,7 +53,7 @@ class InstallCrashTest {
     @EnumSource(SnapshotInstallStep.class)
     void a_restart_continues_after_a_crash_at_any_step(SnapshotInstallStep last) throws Exception {
         boolean inPlace = last.compareTo(SnapshotInstallStep.IN_PLACE) >= 0;
-        dieAndGoOn(last.name(), CrashingInstallProcess.STATUS, inPlace);
+        crashAndRecover(last.name(), CrashingInstallProcess.STATUS, inPlace);
     }
 
     @ParameterizedTest
@@ -64,10 +64,10 @@ class InstallCrashTest {
         "raftAfterApplySnap, true"
     })
     void a_restart_continues_after_a_crash_at_a_failpoint(String point, boolean inPlace) throws Exception {
-        dieAndGoOn(point, CrashingInstallProcess.STATUS_OF_PANIC, inPlace);
+        crashAndRecover(point, CrashingInstallProcess.STATUS_OF_PANIC, inPlace);
     }
 
-    private void dieAndGoOn(String last, int status, boolean inPlace) throws Exception {
+    private void crashAndRecover(String last, int status, boolean inPlace) throws Exception {
         try (MemberUnderTest leader = leader()) {
             Snapshot snapshot;
             try (MemberUnderTest follower = follower().apply(log, 50)) {
@@ -77,7 +77,7 @@ class InstallCrashTest {
             try (MemberUnderTest follower = follower()) {
                 assertThat(follower.applied()).isEqualTo(inPlace ? snapshot.at().index() : 50);
                 assertThat(follower.stores()).hasSize(1);
-                goOn(follower, snapshot);
+                restoreIfBehind(follower, snapshot);
                 assertThat(follower.facts()).isEqualTo(leader.facts());
                 assertThat(follower.received()).isEmpty();
                 log.random(22, 40);

@@ -74,32 +74,32 @@ final class FailpointTermParserTest {
 
     @Test
     void a_count_limits_the_hits_of_an_action() {
-        assertThat(strikes("2*return(\"a\")->1*off->return(\"b\")", 5)).containsExactly("a", "a", "-", "b", "b");
+        assertThat(resultsOfHits("2*return(\"a\")->1*off->return(\"b\")", 5)).containsExactly("a", "a", "-", "b", "b");
     }
 
     @Test
     void nothing_happens_after_the_last_action_is_used_up() {
-        assertThat(strikes("1*return(\"a\")", 3)).containsExactly("a", "-", "-");
+        assertThat(resultsOfHits("1*return(\"a\")", 3)).containsExactly("a", "-", "-");
     }
 
     @Test
     void a_percentage_selects_random_hits() {
-        assertThat(strikes("25%return(\"a\")->return(\"b\")", 5, 0, 0.2499, 0.25, 0.5, 0.9999))
+        assertThat(resultsOfHits("25%return(\"a\")->return(\"b\")", 5, 0, 0.2499, 0.25, 0.5, 0.9999))
                 .containsExactly("a", "a", "b", "b", "b");
     }
 
     @Test
     void a_hundred_percent_select_all_hits_and_zero_percent_none() {
-        assertThat(strikes("0%return(\"a\")->100%return(\"b\")", 2, 0, 0.999999, 0, 0.999999))
+        assertThat(resultsOfHits("0%return(\"a\")->100%return(\"b\")", 2, 0, 0.999999, 0, 0.999999))
                 .containsExactly("b", "b");
     }
 
     @Test
     void a_count_after_a_percentage_only_counts_selected_hits() {
-        assertThat(strikes("50%1*return(\"a\")", 3, 0.7, 0.1, 0.1)).containsExactly("-", "a", "-");
+        assertThat(resultsOfHits("50%1*return(\"a\")", 3, 0.7, 0.1, 0.1)).containsExactly("-", "a", "-");
     }
 
-    private static List<String> strikes(String term, int hits, double... throwsOfDice) {
+    private static List<String> resultsOfHits(String term, int hits, double... throwsOfDice) {
         Iterator<Double> dice = DoubleStream.of(throwsOfDice).iterator();
         FailpointActionChain plan = new FailpointTermParser(term, dice::next).parse();
         List<String> texts = new ArrayList<>();

@@ -83,7 +83,7 @@ class WatchPropertyTest {
                 client.makeRoomQuietly(Long.MAX_VALUE / 4);
             }
             bench.settle();
-            judge();
+            validateResponses();
         }
 
         private void step() {
@@ -173,7 +173,7 @@ class WatchPropertyTest {
             }
         }
 
-        private void judge() {
+        private void validateResponses() {
             WatchValidator judge =
                     new WatchValidator(Protos.events(bench.history.everything()), bench.history.compactRevision());
             for (int i = 0; i < clients.size(); i++) {

@@ -95,12 +95,12 @@ public final class WatchValidator {
             for (int i = 0; i < responses.size(); i++) {
                 WatchResponse response = responses.get(i);
                 if (canceled) {
-                    blame("something came after the watch was canceled");
+                    reportViolation("something came after the watch was canceled");
                 }
                 if (i == 0) {
                     created(response);
                 } else if (response.getCreated()) {
-                    blame("created twice");
+                    reportViolation("created twice");
                 } else if (response.getCanceled()) {
                     canceled(response);
                 } else if (response.getEventsCount() > 0) {
@@ -110,7 +110,7 @@ public final class WatchValidator {
                 }
             }
             if (inFragment) {
-                blame("the last fragment is missing");
+                reportViolation("the last fragment is missing");
             }
             compareWithHistory(Math.max(lastEvent, lastProgress));
             return broken;
@@ -118,7 +118,7 @@ public final class WatchValidator {
 
         private void created(WatchResponse response) {
             if (!response.getCreated() || response.getEventsCount() > 0) {
-                blame("the first answer must say that the watch was created");
+                reportViolation("the first answer must say that the watch was created");
             }
             start = request.getStartRevision() == 0
                     ? response.getHeader().getRevision() + 1
@@ -129,10 +129,10 @@ public final class WatchValidator {
         private void canceled(WatchResponse response) {
             canceled = true;
             if (response.getCompactRevision() != 0 && response.getHeader().getRevision() != 0) {
-                blame("a cancel by compaction has revision 0");
+                reportViolation("a cancel by compaction has revision 0");
             }
             if (response.getCompactRevision() > compactRevision) {
-                blame("canceled by a compaction that never was");
+                reportViolation("canceled by a compaction that never was");
             }
         }
 
@@ -140,36 +140,36 @@ public final class WatchValidator {
             long first = response.getEvents(0).getKv().getModRevision();
             // Atomic: a revision comes in one response or in its fragments.
             if (!inFragment && first == lastEvent) {
-                blame("revision " + first + " came in two answers");
+                reportViolation("revision " + first + " came in two answers");
             }
             if (response.getFragment() && !request.getFragment()) {
-                blame("a fragment that nobody asked for");
+                reportViolation("a fragment that nobody asked for");
             }
             inFragment = response.getFragment();
             for (Event event : response.getEventsList()) {
                 event(event);
             }
             if (response.getHeader().getRevision() < lastEvent) {
-                blame("the header is older than event " + lastEvent);
+                reportViolation("the header is older than event " + lastEvent);
             }
         }
 
         private void event(Event event) {
             long revision = event.getKv().getModRevision();
             if (!wants(event)) {
-                blame("not asked for: " + describe(event));
+                reportViolation("not asked for: " + describe(event));
             }
             if (revision < lastEvent) {
-                blame("out of order: " + describe(event) + " after " + lastEvent);
+                reportViolation("out of order: " + describe(event) + " after " + lastEvent);
             }
             if (!places.add(revision + " " + event.getKv().getKey().toStringUtf8())) {
-                blame("twice: " + describe(event));
+                reportViolation("twice: " + describe(event));
             }
             if (revision <= lastProgress) {
-                blame("behind progress " + lastProgress + ": " + describe(event));
+                reportViolation("behind progress " + lastProgress + ": " + describe(event));
             }
             if (revision < start) {
-                blame("before the start " + start + ": " + describe(event));
+                reportViolation("before the start " + start + ": " + describe(event));
             }
             lastEvent = Math.max(lastEvent, revision);
             received.add(event);
@@ -177,7 +177,7 @@ public final class WatchValidator {
 
         private void progress(long revision) {
             if (revision < lastEvent || revision < lastProgress) {
-                blame("progress went back to " + revision);
+                reportViolation("progress went back to " + revision);
             }
             lastProgress = Math.max(lastProgress, revision);
         }
@@ -197,11 +197,11 @@ public final class WatchValidator {
                     .toList();
             for (int i = 0; i < Math.max(expected.size(), received.size()); i++) {
                 if (i >= received.size()) {
-                    blame("missing: " + describe(expected.get(i)));
+                    reportViolation("missing: " + describe(expected.get(i)));
                     return;
                 }
                 if (i >= expected.size()) {
-                    blame("never happened: " + describe(received.get(i)));
+                    reportViolation("never happened: " + describe(received.get(i)));
                     return;
                 }
                 if (!compare(expected.get(i), received.get(i))) {
@@ -212,21 +212,21 @@ public final class WatchValidator {
 
         private boolean compare(Event expected, Event got) {
             if (expected.getType() != got.getType() || !expected.getKv().equals(got.getKv())) {
-                blame("expected " + describe(expected) + " but got " + describe(got));
+                reportViolation("expected " + describe(expected) + " but got " + describe(got));
                 return false;
             }
             KeyValue earlier = before.get(expected);
             boolean isCreate = got.getType() == EventType.PUT
                     && got.getKv().getCreateRevision() == got.getKv().getModRevision();
             if (got.getType() == EventType.PUT && isCreate != (earlier == null)) {
-                blame("create or not is wrong: " + describe(got));
+                reportViolation("create or not is wrong: " + describe(got));
             }
             if (got.hasPrevKv() && (!request.getPrevKv() || !got.getPrevKv().equals(earlier))) {
-                blame("wrong previous pair: " + describe(got));
+                reportViolation("wrong previous pair: " + describe(got));
             }
             boolean mayBeGone = got.getKv().getModRevision() <= compactRevision;
             if (!got.hasPrevKv() && request.getPrevKv() && earlier != null && !mayBeGone) {
-                blame("no previous pair: " + describe(got));
+                reportViolation("no previous pair: " + describe(got));
             }
             return true;
         }
@@ -239,7 +239,7 @@ public final class WatchValidator {
                     && !request.getFiltersList().contains(filter);
         }
 
-        private void blame(String what) {
+        private void reportViolation(String what) {
             broken.add("watch "
                     + Optional.of(responses)
                             .filter(all -> !all.isEmpty())

@@ -107,7 +107,7 @@ final class MessageFieldMapper implements Handler<MessageFields> {
     @Override
     public MessageFields onReadIndexRequest(ReadIndexRequest request) {
         MessageFields fields = fields(MessageType.READ_INDEX, request.envelope());
-        fields.entries = List.of(unplaced(EntryType.NORMAL, request.context()));
+        fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, request.context()));
         return fields;
     }
 
@@ -115,7 +115,7 @@ final class MessageFieldMapper implements Handler<MessageFields> {
     public MessageFields onReadIndexAnswer(ReadIndexAnswer answer) {
         MessageFields fields = fields(MessageType.READ_INDEX_ANSWER, answer.envelope());
         fields.position = new EntryId(0, answer.index());
-        fields.entries = List.of(unplaced(EntryType.NORMAL, answer.context()));
+        fields.entries = List.of(entryWithoutIndex(EntryType.NORMAL, answer.context()));
         return fields;
     }
 
@@ -123,7 +123,7 @@ final class MessageFieldMapper implements Handler<MessageFields> {
     public MessageFields onForward(Forward forward) {
         MessageFields fields = fields(MessageType.PROPOSE, forward.envelope());
         fields.entries = forward.proposals().stream()
-                .map(proposal -> unplaced(proposal.type(), proposal.data()))
+                .map(proposal -> entryWithoutIndex(proposal.type(), proposal.data()))
                 .toList();
         return fields;
     }
@@ -132,7 +132,7 @@ final class MessageFieldMapper implements Handler<MessageFields> {
         return new MessageFields(type.number(), envelope);
     }
 
-    private static Entry unplaced(EntryType type, Payload data) {
+    private static Entry entryWithoutIndex(EntryType type, Payload data) {
         return new Entry(type, 0, 0, data);
     }
 }

@@ -75,14 +75,14 @@ final class Follower extends RaftRole {
 
     @Override
     public RaftRole onAppend(Append append) {
-        hear(append.from());
+        recordLeaderContact(append.from());
         log.append(append);
         return this;
     }
 
     @Override
     public RaftRole onHeartbeat(Heartbeat heartbeat) {
-        hear(heartbeat.from());
+        recordLeaderContact(heartbeat.from());
         if (heartbeat.commit() > state.log.lastIndex()) {
             state.outbox.addEvent(new ImpossibleMessage(heartbeat));
             return this;
@@ -94,7 +94,7 @@ final class Follower extends RaftRole {
 
     @Override
     public RaftRole onInstallSnapshot(InstallSnapshot install) {
-        hear(install.from());
+        recordLeaderContact(install.from());
         log.install(install);
         return this;
     }
@@ -107,7 +107,7 @@ final class Follower extends RaftRole {
         }
     }
 
-    private void hear(long from) {
+    private void recordLeaderContact(long from) {
         Invariant.check(leader == 0 || leader == from, "one leader a term", leader, from);
         leader = from;
         state.leaderHeard();

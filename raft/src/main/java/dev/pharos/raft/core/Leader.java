@@ -246,23 +246,23 @@ final class Leader extends RaftRole {
 
     @Override
     public RaftRole onAppend(Append append) {
-        return refuseRival(append);
+        return rejectOtherLeader(append);
     }
 
     @Override
     public RaftRole onHeartbeat(Heartbeat heartbeat) {
-        return refuseRival(heartbeat);
+        return rejectOtherLeader(heartbeat);
     }
 
     @Override
     public RaftRole onInstallSnapshot(InstallSnapshot install) {
-        return refuseRival(install);
+        return rejectOtherLeader(install);
     }
 
     /**
      * A second leader in the same term would be a bug, but only if it is a member. Messages from others prove nothing.
      */
-    private RaftRole refuseRival(RaftMessage fromLeader) {
+    private RaftRole rejectOtherLeader(RaftMessage fromLeader) {
         if (!state.membership().contains(fromLeader.from())) {
             state.outbox.addEvent(new ImpossibleMessage(fromLeader));
             return this;

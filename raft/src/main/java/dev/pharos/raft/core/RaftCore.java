@@ -226,11 +226,11 @@ public final class RaftCore {
     /** Returns everything that is due. The caller must carry it out. */
     public Ready ready() {
         role.flush();
-        tellRole();
+        reportRoleChange();
         return readyBuilder.next();
     }
 
-    private void tellRole() {
+    private void reportRoleChange() {
         RoleTaken current = describeRole();
         if (!current.equals(lastTold)) {
             lastTold = current;

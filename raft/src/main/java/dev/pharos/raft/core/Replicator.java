@@ -33,17 +33,17 @@ final class Replicator {
         this.board = board;
         this.rounds = rounds;
         int electionTicks = state.options.timing().electionTicks();
-        this.pace = new CatchUpRateLimiter(maxBytes(), electionTicks, committedEffort());
+        this.pace = new CatchUpRateLimiter(maxBytes(), electionTicks, committedCost());
     }
 
-    private long committedEffort() {
+    private long committedCost() {
         return CatchUpRateLimiter.cost(log.committed(), log.committedBytes());
     }
 
     /** Ignores calls without a tick, since they would grant nothing. */
     void elapse(int ticks) {
         if (ticks > 0) {
-            long effort = pace.elapse(ticks, committedEffort());
+            long effort = pace.elapse(ticks, committedCost());
             board.forEach((progress, member) -> progress.grantRecalls(effort));
         }
     }

@@ -56,10 +56,10 @@ final class TermFilter {
             answerStale(message);
             return Decision.NONE;
         }
-        return judgeNewer(message, leader);
+        return decideOnNewerTerm(message, leader);
     }
 
-    private Decision judgeNewer(RaftMessage message, long leader) {
+    private Decision decideOnNewerTerm(RaftMessage message, long leader) {
         if (message instanceof VoteRequest request) {
             // A member that hears from a leader ignores other candidates. Otherwise a member that was removed or
             // partitioned could disturb the group for ever.

@@ -112,7 +112,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
             }
             applied = entry.id();
             bytes += entry.sizeBytes();
-            getOn();
+            reportProgressIfDue();
         }
         machine.batchApplied(proposals);
         observer.onApplied(entries.size());
@@ -124,7 +124,7 @@ final class Applier<R> extends MailboxActor<Runnable> {
      * Reports progress during a long batch. The entries of a batch count as applied only when all of them are, so this
      * repeats the last reported index.
      */
-    private void getOn() {
+    private void reportProgressIfDue() {
         if (stopwatch.lap() - reportedNanos >= SIGN_OF_LIFE_NANOS) {
             report(reported);
         }

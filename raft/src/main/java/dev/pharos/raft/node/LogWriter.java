@@ -81,7 +81,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
         Persist job = new Persist(write);
         long usual = usualNanos;
         if (usual > 0 && usual < inlineBelowNanos && handedOut.get() == 0) {
-            carryOut(List.of(job));
+            executeBatch(List.of(job));
         } else {
             handOut(job);
         }
@@ -104,11 +104,11 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
     @Override
     void take(List<Job> batch) {
-        carryOut(batch);
+        executeBatch(batch);
         handedOut.addAndGet(-batch.size());
     }
 
-    private void carryOut(List<Job> batch) {
+    private void executeBatch(List<Job> batch) {
         writing.lock();
         try {
             stopwatch.time(() -> write(batch));

@@ -41,7 +41,7 @@ final class NodeComponents<R> {
                 log,
                 new Borrowed(borrowed, onFailure),
                 snapshot -> mailbox.put(loop -> loop.snapshotTaken(snapshot, options.snapshots())));
-        AppliedState start = bringUp(setup.machine, recovered.snapshot());
+        AppliedState start = recoverStateMachine(setup.machine, recovered.snapshot());
         this.applier = new Applier<>(
                 setup.machine,
                 start,
@@ -62,7 +62,7 @@ final class NodeComponents<R> {
      * Returns the applied state. A state machine that has no files of its own, or older ones, first restores the
      * snapshot.
      */
-    private static AppliedState bringUp(StateMachine<?> machine, Snapshot snapshot) {
+    private static AppliedState recoverStateMachine(StateMachine<?> machine, Snapshot snapshot) {
         AppliedState recovered = machine.recovered();
         if (recovered.applied().index() >= snapshot.at().index()) {
             return recovered;

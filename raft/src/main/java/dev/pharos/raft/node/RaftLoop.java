@@ -92,12 +92,12 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
             core.checkTimers();
         }
         reads.ask(core, nowTick);
-        carryOut(core.ready());
+        processReady(core.ready());
         outlets.log().keepFrom(core.neededFrom());
         status = core.status();
     }
 
-    private void carryOut(Ready ready) {
+    private void processReady(Ready ready) {
         ready.sendNow().forEach(this::send);
         ready.write().ifPresent(outlets.log()::persist);
         ready.recalls().forEach(outlets.reader()::read);
@@ -106,7 +106,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
             outlets.applier().apply(ready.committed());
         }
         ready.reads().forEach(grant -> reads.grant(grant.context(), grant.index()));
-        ready.events().forEach(this::tell);
+        ready.events().forEach(this::publishEvent);
         reads.applied(core.log().applied());
     }
 
@@ -132,7 +132,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         };
     }
 
-    private void tell(RaftEvent event) {
+    private void publishEvent(RaftEvent event) {
         if (event instanceof RoleTaken) {
             reads.leaderChanged();
         } else if (event instanceof SnapshotOutdated) {

@@ -105,9 +105,10 @@ class CoreFuzzTest {
                 case 2 -> note("read", () -> core.readIndex(Payload.utf8("r")));
                 case 3 -> note("disk", this::completeWrite);
                 case 4 -> note("apply", this::completeApply);
-                case 5 -> note("oddity", this::somethingRare);
+                case 5 -> note("oddity", this::takeRareStep);
                 default -> {
-                    if (!hear(messages.next(core.status().term(), core.status().last()))) {
+                    if (!deliverMessage(
+                            messages.next(core.status().term(), core.status().last()))) {
                         return false;
                     }
                 }
@@ -123,7 +124,7 @@ class CoreFuzzTest {
             input.run();
         }
 
-        private boolean hear(RaftMessage message) {
+        private boolean deliverMessage(RaftMessage message) {
             story.add(message + " " + core.status());
             boolean second = isSecondLeader(message);
             try {
@@ -148,7 +149,7 @@ class CoreFuzzTest {
                     && leader != message.from();
         }
 
-        private void somethingRare() {
+        private void takeRareStep() {
             long member = random.nextInt(6);
             switch (random.nextInt(7)) {
                 case 0 -> core.transferLeadership(member);

@@ -113,16 +113,16 @@ class RecallTest {
         assertThat(driver.core().neededFrom()).hasValue(2);
         driver.core().step(IncomingMessages.accepted(3, 1, 3));
         assertThat(driver.core().neededFrom()).hasValue(4);
-        silenceOfThree(300);
+        tickWithoutMemberThree(300);
         assertThat(driver.core().neededFrom()).as("it may only be restarting").hasValue(4);
-        silenceOfThree(10);
+        tickWithoutMemberThree(10);
         assertThat(driver.core().neededFrom()).as("it is gone for longer").hasValue(5);
         driver.core().step(IncomingMessages.heartbeatAnswer(3, 1, 0));
         assertThat(driver.core().neededFrom()).as("it is back").hasValue(4);
         assertThat(EMPTY.followerOfTwo().core().neededFrom()).isEmpty();
     }
 
-    private void silenceOfThree(int electionTimeouts) {
+    private void tickWithoutMemberThree(int electionTimeouts) {
         for (int i = 0; i < electionTimeouts; i++) {
             driver.core().step(IncomingMessages.heartbeatAnswer(2, 1, 0));
             driver.tick(CoreTestDriver.ELECTION_TICKS);

@@ -34,23 +34,23 @@ final class GroupObserver {
                 if (event instanceof RoleTaken taken) {
                     roles.put(member, taken);
                 }
-                tell();
+                signalChange();
             }
 
             @Override
             public void onLogWrite(int entries, long nanos) {
-                tell();
+                signalChange();
             }
 
             @Override
             public void onApplied(int entries) {
-                tell();
+                signalChange();
             }
 
             @Override
             public void onFailure(Throwable cause) {
                 failures(member).add(cause);
-                tell();
+                signalChange();
             }
         };
     }
@@ -85,7 +85,7 @@ final class GroupObserver {
         return role != null && role.leader() == leader;
     }
 
-    private void tell() {
+    private void signalChange() {
         lock.lock();
         try {
             news.signalAll();

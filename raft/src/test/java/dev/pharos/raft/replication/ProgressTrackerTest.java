@@ -16,7 +16,7 @@ class ProgressTrackerTest {
 
     @Test
     void all_members_except_the_leader_are_tracked_in_order() {
-        ProgressTracker board = board(Membership.of(MemberSet.of(1, 3, 2), MemberSet.of(-1)));
+        ProgressTracker board = trackerOf(Membership.of(MemberSet.of(1, 3, 2), MemberSet.of(-1)));
         assertThat(membersOn(board)).containsExactly(2L, 3L, -1L);
         assertThat(board.of(1)).isNull();
         assertThat(board.of(9)).isNull();
@@ -25,7 +25,7 @@ class ProgressTrackerTest {
 
     @Test
     void quorum_holds_what_its_slowest_member_holds() {
-        ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1, 2, 3));
         assertThat(board.matchedByQuorum(10)).isZero();
         progress(board, 2).accepted(4, 1);
         assertThat(board.matchedByQuorum(10)).isEqualTo(4);
@@ -36,7 +36,7 @@ class ProgressTrackerTest {
 
     @Test
     void followers_can_hold_more_than_the_leaders_own_disk() {
-        ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1, 2, 3));
         progress(board, 2).accepted(9, 1);
         progress(board, 3).accepted(8, 1);
         assertThat(board.matchedByQuorum(0)).isEqualTo(8);
@@ -44,14 +44,14 @@ class ProgressTrackerTest {
 
     @Test
     void learner_does_not_count_for_the_quorum() {
-        ProgressTracker board = board(Membership.of(MemberSet.of(1, 2), MemberSet.of(3)));
+        ProgressTracker board = trackerOf(Membership.of(MemberSet.of(1, 2), MemberSet.of(3)));
         progress(board, 3).accepted(10, 1);
         assertThat(board.matchedByQuorum(10)).isZero();
     }
 
     @Test
     void leader_that_is_no_voter_does_not_count_itself() {
-        ProgressTracker board = board(Membership.ofVoters(2, 3));
+        ProgressTracker board = trackerOf(Membership.ofVoters(2, 3));
         progress(board, 2).accepted(9, 1);
         progress(board, 3).accepted(8, 1);
         assertThat(board.matchedByQuorum(10)).isEqualTo(8);
@@ -59,7 +59,7 @@ class ProgressTrackerTest {
 
     @Test
     void joint_configuration_needs_both_halves() {
-        ProgressTracker board = board(new Membership(
+        ProgressTracker board = trackerOf(new Membership(
                 MemberSet.of(1, 4, 5), MemberSet.of(1, 2, 3), MemberSet.EMPTY, MemberSet.EMPTY, LeaveMode.EXPLICIT));
         progress(board, 4).accepted(9, 1);
         assertThat(board.matchedByQuorum(10)).isZero();
@@ -69,7 +69,7 @@ class ProgressTrackerTest {
 
     @Test
     void change_keeps_remaining_members_adds_new_ones_and_drops_removed_ones() {
-        ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1, 2, 3));
         progress(board, 2).accepted(7, 1);
         board.changeTo(Membership.of(MemberSet.of(1, 2), MemberSet.of(4)), 20);
         assertThat(membersOn(board)).containsExactly(2L, 4L);
@@ -81,7 +81,7 @@ class ProgressTrackerTest {
 
     @Test
     void promoted_learner_keeps_its_progress() {
-        ProgressTracker board = board(Membership.of(MemberSet.of(1), MemberSet.of(2)));
+        ProgressTracker board = trackerOf(Membership.of(MemberSet.of(1), MemberSet.of(2)));
         progress(board, 2).accepted(7, 1);
         board.changeTo(Membership.ofVoters(1, 2), 20);
         assertThat(board.matchedByQuorum(20)).isEqualTo(7);
@@ -89,7 +89,7 @@ class ProgressTrackerTest {
 
     @Test
     void quorum_is_active_when_enough_members_responded_since_the_last_check() {
-        ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1, 2, 3));
         assertThat(board.checkQuorumActive()).isFalse();
         progress(board, 3).heard();
         assertThat(board.checkQuorumActive()).isTrue();
@@ -98,7 +98,7 @@ class ProgressTrackerTest {
 
     @Test
     void single_member_is_always_active() {
-        ProgressTracker board = board(Membership.ofVoters(1));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1));
         assertThat(board.checkQuorumActive()).isTrue();
         assertThat(board.checkQuorumActive()).isTrue();
         assertThat(board.roundAnsweredByQuorum(3)).isEqualTo(3);
@@ -106,7 +106,7 @@ class ProgressTrackerTest {
 
     @Test
     void new_member_counts_as_active_until_the_next_check() {
-        ProgressTracker board = board(Membership.ofVoters(1));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1));
         assertThat(board.checkQuorumActive()).isTrue();
         board.changeTo(Membership.ofVoters(1, 2), 10);
         assertThat(board.checkQuorumActive()).isTrue();
@@ -115,7 +115,7 @@ class ProgressTrackerTest {
 
     @Test
     void round_is_answered_when_a_quorum_has_answered_it() {
-        ProgressTracker board = board(Membership.ofVoters(1, 2, 3));
+        ProgressTracker board = trackerOf(Membership.ofVoters(1, 2, 3));
         assertThat(board.roundAnsweredByQuorum(5)).isZero();
         progress(board, 2).answeredHeartbeat(4, 10);
         assertThat(board.roundAnsweredByQuorum(5)).isEqualTo(4);
@@ -123,7 +123,7 @@ class ProgressTrackerTest {
         assertThat(board.roundAnsweredByQuorum(5)).isEqualTo(5);
     }
 
-    private static ProgressTracker board(Membership membership) {
+    private static ProgressTracker trackerOf(Membership membership) {
         return new ProgressTracker(1, membership, 10, FLOW);
     }
 

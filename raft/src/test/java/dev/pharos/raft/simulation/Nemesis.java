@@ -60,13 +60,13 @@ final class Nemesis {
     private void scheduleNext() {
         group.scheduler().after(1 + random.nextInt(2 * faults.meanPause()), () -> {
             if (!stopped) {
-                strike();
+                injectFault();
                 scheduleNext();
             }
         });
     }
 
-    private void strike() {
+    private void injectFault() {
         int choice = random.nextInt(faults.total());
         if ((choice -= faults.crash()) < 0) {
             crash();

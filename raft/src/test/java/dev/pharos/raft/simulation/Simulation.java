@@ -80,7 +80,7 @@ final class Simulation {
         statistics.add("steps", steps);
         nemesis.stop();
         settle(group, clients);
-        judge(clients);
+        checkLinearizability(clients);
         count(group);
     }
 
@@ -128,7 +128,7 @@ final class Simulation {
         return true;
     }
 
-    private void judge(Clients clients) {
+    private void checkLinearizability(Clients clients) {
         LinearizabilityChecker<Map<Integer, Long>, MapInput<Integer, Long>, MapOutput<Integer, Long>> checker =
                 new LinearizabilityChecker<>(new MapModel<>(), SearchBudget.configurations(MAX_CONFIGURATIONS));
         LinearizabilityResult<MapInput<Integer, Long>, MapOutput<Integer, Long>> linearizabilityResult =

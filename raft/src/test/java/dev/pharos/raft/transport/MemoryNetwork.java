@@ -70,7 +70,7 @@ public final class MemoryNetwork implements AutoCloseable {
     void send(long sender, RaftMessage message) {
         tap.accept(message);
         if (!carry(sender, Parcel.of(message), message.to())) {
-            tellLoss(sender, message.to());
+            reportLoss(sender, message.to());
         }
     }
 
@@ -86,7 +86,7 @@ public final class MemoryNetwork implements AutoCloseable {
         return line != null && !isCut(sender, to) && line.queue.offer(parcel);
     }
 
-    private void tellLoss(long sender, long to) {
+    private void reportLoss(long sender, long to) {
         Line line = lines.get(sender);
         if (line != null) {
             line.inbox.unreachable(to);

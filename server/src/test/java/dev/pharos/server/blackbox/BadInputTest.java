@@ -210,12 +210,12 @@ final class BadInputTest {
         for (int i = 0; i < ROUNDS; i++) {
             byte[] noise = new byte[random.nextInt(200)];
             random.nextBytes(noise);
-            say(noise);
-            say(joined(PREFACE, noise));
+            sendRaw(noise);
+            sendRaw(joined(PREFACE, noise));
         }
-        say(PREFACE);
-        say(joined(PREFACE, new byte[] {0x7f, -1, -1, 0, 0, 0, 0, 0, 1}));
-        say(joined(PREFACE, new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 40, 1, 4, 0, 0, 0, 1, (byte) 0x80}));
+        sendRaw(PREFACE);
+        sendRaw(joined(PREFACE, new byte[] {0x7f, -1, -1, 0, 0, 0, 0, 0, 1}));
+        sendRaw(joined(PREFACE, new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 40, 1, 4, 0, 0, 0, 1, (byte) 0x80}));
         assertThat(Thread.activeCount()).isLessThan(before + 20);
     }
 
@@ -224,7 +224,7 @@ final class BadInputTest {
     }
 
     /** Sends raw bytes, and reads until the server closes the connection. */
-    private void say(byte[] noise) throws IOException {
+    private void sendRaw(byte[] noise) throws IOException {
         int colon = cluster.endpoint().lastIndexOf(':');
         int port = Integer.parseInt(cluster.endpoint().substring(colon + 1));
         try (Socket socket = new Socket(cluster.endpoint().substring(0, colon), port)) {

@@ -85,7 +85,7 @@ final class ClusterFaultRun implements AutoCloseable {
     }
 
     private void round(FaultSchedule.Round plan) {
-        tell(plan.toString());
+        logStep(plan.toString());
         try {
             recordings.begin(cluster::somewhere, plan.number(), history.revision(), random);
             Scene scene = new Scene(
@@ -98,7 +98,7 @@ final class ClusterFaultRun implements AutoCloseable {
                     .toList();
             near.forEach(clients::join);
             clients.counter().await(WARM_OPERATIONS);
-            trouble(plan);
+            injectFaults(plan);
             awaitService(plan.number());
             clients.counter().await(clients.counter().done() + WARM_OPERATIONS);
             clients.stop();
@@ -112,7 +112,7 @@ final class ClusterFaultRun implements AutoCloseable {
         recordings.dropSome(random);
     }
 
-    private void trouble(FaultSchedule.Round plan) {
+    private void injectFaults(FaultSchedule.Round plan) {
         List<Fault> now = plan.kinds().stream()
                 .map(kind -> faultFactory.of(kind, plan.details()))
                 .toList();
@@ -126,17 +126,17 @@ final class ClusterFaultRun implements AutoCloseable {
         // Membership changes end last, because they need a majority.
         for (int i = now.size() - 1; i >= 0; i--) {
             if (plan.kinds().get(i).isOfMembership()) {
-                startWhoIsDown(plan);
+                startStoppedMembers(plan);
             }
             now.get(i).end();
         }
         plan.kinds().forEach(kind -> statistics.count("trouble " + kind));
-        startWhoIsDown(plan);
+        startStoppedMembers(plan);
     }
 
-    private void startWhoIsDown(FaultSchedule.Round plan) {
+    private void startStoppedMembers(FaultSchedule.Round plan) {
         expectNone(cluster.deathsUnasked(), plan);
-        cluster.startWhoIsDown();
+        cluster.startStoppedMembers();
     }
 
     /** Waits until a write and a read succeed through each member. */
@@ -176,11 +176,11 @@ final class ClusterFaultRun implements AutoCloseable {
     }
 
     private void happened(String what) {
-        tell("  " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos) + " ms: " + what);
+        logStep("  " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos) + " ms: " + what);
     }
 
     /** Writes the line to a file beside the logs, for diagnosis. */
-    private void tell(String line) {
+    private void logStep(String line) {
         story.add(line);
         try {
             Files.write(folder.resolve("story.txt"), story);

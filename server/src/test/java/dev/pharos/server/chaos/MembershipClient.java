@@ -34,14 +34,14 @@ final class MembershipClient {
 
     private void add(ProxiedMember member, MemberAddRequest.Builder request) {
         MemberAddRequest addition = request.addPeerURLs(member.peerUrl()).build();
-        bringAbout(
+        retryUntil(
                 "add " + member,
                 list -> find(list, member).isPresent(),
                 (to, list) -> to.cluster().memberAdd(addition));
     }
 
     void remove(ProxiedMember member) {
-        bringAbout(
+        retryUntil(
                 "remove " + member,
                 list -> find(list, member).isEmpty(),
                 (to, list) -> to.cluster()
@@ -51,7 +51,7 @@ final class MembershipClient {
     }
 
     void promote(ProxiedMember member) {
-        bringAbout(
+        retryUntil(
                 "promote " + member,
                 list -> !find(list, member).orElseThrow().getIsLearner(),
                 (to, list) -> to.cluster()
@@ -64,7 +64,7 @@ final class MembershipClient {
         Object ask(PlainGrpcConnection connection, List<dev.pharos.wire.proto.etcdserverpb.Member> list);
     }
 
-    private void bringAbout(
+    private void retryUntil(
             String what, Predicate<List<dev.pharos.wire.proto.etcdserverpb.Member>> isSo, Request request) {
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (System.nanoTime() < deadline) {

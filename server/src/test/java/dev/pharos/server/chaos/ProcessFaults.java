@@ -72,21 +72,24 @@ final class ProcessFaults {
     }
 
     Fault kill(Supplier<ProxiedMember> who) {
-        return new Plain(() -> tell("killed", who.get()).kill9(), () -> {});
+        return new Plain(() -> logFault("killed", who.get()).kill9(), () -> {});
     }
 
     Fault killAll() {
         return new Plain(
-                () -> cluster.members().forEach(member -> tell("killed", member).kill9()), () -> {});
+                () -> cluster.members()
+                        .forEach(member -> logFault("killed", member).kill9()),
+                () -> {});
     }
 
     Fault terminate(Supplier<ProxiedMember> who) {
-        return new Plain(() -> tell("told to stop", who.get()).terminate(), () -> {});
+        return new Plain(() -> logFault("told to stop", who.get()).terminate(), () -> {});
     }
 
     Fault pause(Supplier<ProxiedMember> who) {
         return new Plain(
-                () -> tell("paused", who.get()).pause(), () -> cluster.members().forEach(ProxiedMember::goOn));
+                () -> logFault("paused", who.get()).pause(),
+                () -> cluster.members().forEach(ProxiedMember::goOn));
     }
 
     /** Lets a failpoint panic on some members, if they reach it. */
@@ -114,8 +117,9 @@ final class ProcessFaults {
             public void begin() {
                 chosen = random.nextInt(3) > 0 ? cluster.leaderOrAny() : cluster.any(random);
                 if (chosen.isServing()) {
-                    var unused =
-                            tell(point + "=" + term + " on", chosen).process().switchFailpoint(point, term);
+                    var unused = logFault(point + "=" + term + " on", chosen)
+                            .process()
+                            .switchFailpoint(point, term);
                 }
             }
 
@@ -138,7 +142,7 @@ final class ProcessFaults {
                     chosen.add(cluster.any(random));
                 }
                 chosen.stream().filter(ProxiedMember::isServing).forEach(member -> {
-                    tell(point + "=" + term + " on", member).mayDie();
+                    logFault(point + "=" + term + " on", member).mayDie();
                     var unused = member.process().switchFailpoint(point, term);
                 });
             }
@@ -164,7 +168,7 @@ final class ProcessFaults {
 
             @Override
             public void begin() {
-                chosen = tell("cut off, to die at " + point, cluster.follower());
+                chosen = logFault("cut off, to die at " + point, cluster.follower());
                 network.around(chosen, LinkCondition.CUT);
                 chosen.mayDie();
                 if (chosen.isServing()) {
@@ -187,7 +191,7 @@ final class ProcessFaults {
         };
     }
 
-    private ProxiedMember tell(String what, ProxiedMember member) {
+    private ProxiedMember logFault(String what, ProxiedMember member) {
         story.accept(what + " " + member);
         return member;
     }

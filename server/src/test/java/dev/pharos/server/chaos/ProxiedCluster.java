@@ -188,7 +188,7 @@ final class ProxiedCluster implements AutoCloseable {
     }
 
     /** Starts all members of the cluster that are down, and waits until all of them serve. */
-    void startWhoIsDown() {
+    void startStoppedMembers() {
         List<ProxiedMember> down = members.stream()
                 .filter(member -> !member.isAlive() && !member.isRemoved())
                 .toList();

@@ -46,9 +46,9 @@ class RandomInputTest {
         try (TestServerProcess server = TestServerProcess.start(setting)) {
             serve(setting);
             int listening = ProcessResources.of(server).sockets();
-            talk(setting, random, 3);
+            sendFromManyThreads(setting, random, 3);
             ProcessResources before = atRest(server, listening);
-            int connections = talk(setting, random, SECONDS);
+            int connections = sendFromManyThreads(setting, random, SECONDS);
             ProcessResources after = atRest(server, listening);
             String seen = connections + " connections in " + SECONDS + " s; " + before + "; " + after;
             System.out.println("nonsense: " + seen);
@@ -81,14 +81,15 @@ class RandomInputTest {
     }
 
     /** Sends random input for some seconds, and returns the number of connections. */
-    private static int talk(ServerSettings setting, SplittableRandom random, int seconds) throws Exception {
+    private static int sendFromManyThreads(ServerSettings setting, SplittableRandom random, int seconds)
+            throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(SPEAKERS);
         try {
             long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
             List<Future<Integer>> speakers = new ArrayList<>();
             for (int i = 0; i < SPEAKERS; i++) {
                 SplittableRandom own = random.split();
-                speakers.add(threads.submit(() -> speak(setting.ports().client(), own, end)));
+                speakers.add(threads.submit(() -> sendUntil(setting.ports().client(), own, end)));
             }
             do {
                 serve(setting);
@@ -107,18 +108,18 @@ class RandomInputTest {
         return sum;
     }
 
-    private static int speak(int port, SplittableRandom random, long end) throws IOException {
+    private static int sendUntil(int port, SplittableRandom random, long end) throws IOException {
         RandomInput input = new RandomInput(random);
         int connections = 0;
         while (System.nanoTime() < end) {
-            say(port, input.next(), random);
+            sendAndDisconnect(port, input.next(), random);
             connections++;
         }
         return connections;
     }
 
     /** Sends the bytes and disconnects: immediately, with a reset, or after reading the response. */
-    private static void say(int port, byte[] words, SplittableRandom random) throws IOException {
+    private static void sendAndDisconnect(int port, byte[] words, SplittableRandom random) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(words);

@@ -85,7 +85,7 @@ final class ServerRestartRun implements AutoCloseable {
         recordings.resume(connection);
         List<OperationHistory<MapInput<String, String>, ClientOperationResult>> histories =
                 new ArrayList<>(clients.histories());
-        histories.addAll(aftermath(cycle));
+        histories.addAll(runClientsAfterRestart(cycle));
         examine("seed " + seed + ", cycle " + cycle + ", " + ended, histories);
         recordings.dropSome(random);
     }
@@ -173,7 +173,7 @@ final class ServerRestartRun implements AutoCloseable {
         }
     }
 
-    private List<OperationHistory<MapInput<String, String>, ClientOperationResult>> aftermath(int cycle) {
+    private List<OperationHistory<MapInput<String, String>, ClientOperationResult>> runClientsAfterRestart(int cycle) {
         ConcurrentClients after = ConcurrentClients.aftermath(scene(cycle), random.split());
         after.counter().await(80);
         after.stop();

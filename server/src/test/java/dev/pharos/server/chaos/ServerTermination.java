@@ -88,12 +88,12 @@ record ServerTermination(String name, Kind kind, int skippedHits) {
         private final Iterator<String> start;
 
         Sudden(long seed) {
-            this.work = inTurn(POINTS_OF_WORK, seed);
-            this.largerWork = inTurn(POINTS_OF_LARGER_WORK, seed);
-            this.start = inTurn(POINTS_OF_START, seed);
+            this.work = roundRobin(POINTS_OF_WORK, seed);
+            this.largerWork = roundRobin(POINTS_OF_LARGER_WORK, seed);
+            this.start = roundRobin(POINTS_OF_START, seed);
         }
 
-        private static Iterator<String> inTurn(List<String> points, long seed) {
+        private static Iterator<String> roundRobin(List<String> points, long seed) {
             int first = Math.floorMod(seed * DRAWS_OF_A_FOLDER, points.size());
             return Stream.iterate(first, i -> (i + 1) % points.size())
                     .map(points::get)

@@ -169,13 +169,13 @@ final class StoreVerification {
                 }
             }
             if (ServerHistory.revisionOf(event) > history.examinedRevision()) {
-                checkCompany(event, key, value);
+                checkRelatedEvents(event, key, value);
             }
         }
         history.examined();
     }
 
-    private void checkCompany(Event event, String key, String value) {
+    private void checkRelatedEvents(Event event, String key, String value) {
         if (ServerHistory.isPut(event)) {
             checkPartner(event, key, value);
         } else if (!records.writeRecords().wasDeleted(key)) {

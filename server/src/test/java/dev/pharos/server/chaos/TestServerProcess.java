@@ -108,10 +108,10 @@ public final class TestServerProcess implements AutoCloseable {
         try (BufferedReader out =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
-                heard(line);
+                onOutputLine(line);
             }
         } catch (IOException closed) {
-            heard("(" + closed.getMessage() + ")");
+            onOutputLine("(" + closed.getMessage() + ")");
         }
         synchronized (said) {
             isSilent = true;
@@ -119,7 +119,7 @@ public final class TestServerProcess implements AutoCloseable {
         }
     }
 
-    private void heard(String line) {
+    private void onOutputLine(String line) {
         synchronized (said) {
             said.add(line);
             lines++;

@@ -62,10 +62,10 @@ enum FloodAttack implements Attack {
         for (int i = 0; i < AT_ONCE; i++) {
             frames.frame(type, 0, stream, payload);
         }
-        target.insistingClients(2, socket -> keepSaying(target, socket, frames));
+        target.insistingClients(2, socket -> sendRepeatedly(target, socket, frames));
     }
 
-    private static void keepSaying(AttackTarget target, Socket socket, WireBytes frames) throws IOException {
+    private static void sendRepeatedly(AttackTarget target, Socket socket, WireBytes frames) throws IOException {
         say(socket, new WireBytes().http2().call(1, "/etcdserverpb.KV/Put"));
         while (!target.isOver()) {
             say(socket, frames);

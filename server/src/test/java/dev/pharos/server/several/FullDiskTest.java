@@ -35,7 +35,7 @@ class FullDiskTest {
             fill(ballast);
 
             small.launch();
-            Await.until("the disk is full", () -> !small.process().isAlive() || complains(small));
+            Await.until("the disk is full", () -> !small.process().isAlive() || reportsFullDisk(small));
             Files.delete(ballast);
             if (!small.process().isAlive()) {
                 small.launch();
@@ -56,7 +56,7 @@ class FullDiskTest {
         }
     }
 
-    private static boolean complains(ClusterProcessMember member) {
+    private static boolean reportsFullDisk(ClusterProcessMember member) {
         return member.says("o space left on device");
     }
 }

@@ -57,7 +57,7 @@ record PurePackageRule(Set<String> pure, Set<String> trusted) implements Archite
 
     @Override
     public List<String> violations(ModuleUnderTest module) {
-        return Stream.of(strayTypes(module), strayMembers(module), vanished(module))
+        return Stream.of(strayTypes(module), strayMembers(module), unknownPackages(module))
                 .flatMap(found -> found)
                 .toList();
     }
@@ -77,7 +77,7 @@ record PurePackageRule(Set<String> pure, Set<String> trusted) implements Archite
                 .map(JavaAccess::getDescription);
     }
 
-    private Stream<String> vanished(ModuleUnderTest module) {
+    private Stream<String> unknownPackages(ModuleUnderTest module) {
         return Stream.concat(pure.stream(), trusted.stream())
                 .filter(name -> !module.map().knows(name))
                 .map(name -> "'" + name + "' is called pure or trusted but is not in the map");

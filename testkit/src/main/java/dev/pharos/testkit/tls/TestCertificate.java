@@ -38,7 +38,7 @@ public record TestCertificate(Path file, Path key) {
             throws InterruptedException {
         try {
             Path store = folder.resolve(name + ".p12");
-            make(store, folder.resolve(name + ".log"), algorithm, subjects);
+            runKeytool(store, folder.resolve(name + ".log"), algorithm, subjects);
             KeyStore keys = KeyStore.getInstance("PKCS12");
             try (InputStream in = Files.newInputStream(store)) {
                 keys.load(in, PASSWORD.toCharArray());
@@ -53,7 +53,7 @@ public record TestCertificate(Path file, Path key) {
         }
     }
 
-    private static void make(Path store, Path log, String algorithm, String subjects)
+    private static void runKeytool(Path store, Path log, String algorithm, String subjects)
             throws IOException, InterruptedException {
         String tool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         List<String> command = List.of(

@@ -33,7 +33,7 @@ final class MasterReloader implements Reloader {
         ProcessList now = before;
         while (now.reloads() == before.reloads() || !isSettled(before, now)) {
             timer.pause("the master of HAProxy did not reload within " + timeout);
-            now = lookAgain(now, timer);
+            now = pollProcesses(now, timer);
         }
         return now.workers().get(0);
     }
@@ -50,7 +50,7 @@ final class MasterReloader implements Reloader {
         }
     }
 
-    private ProcessList lookAgain(ProcessList last, PollTimer timer) throws IOException {
+    private ProcessList pollProcesses(ProcessList last, PollTimer timer) throws IOException {
         try {
             return list();
         } catch (IOException failure) {

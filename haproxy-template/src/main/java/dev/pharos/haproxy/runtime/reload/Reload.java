@@ -38,7 +38,7 @@ public final class Reload {
      */
     public List<ServerState> run(HaproxyConfig wanted) throws IOException, InterruptedException {
         Optional<ServerStateFile> stateFile = ServerStateFile.of(wanted);
-        stateFile.ifPresent(file -> tell(file, wanted));
+        stateFile.ifPresent(file -> saveServerState(file, wanted));
         try {
             return statesOf(reloader.reload(worker, timeout));
         } finally {
@@ -62,7 +62,7 @@ public final class Reload {
      * A failure doesn't prevent the reload: without the file, dead servers only get requests until their first health
      * check.
      */
-    private void tell(ServerStateFile file, HaproxyConfig wanted) {
+    private void saveServerState(ServerStateFile file, HaproxyConfig wanted) {
         try {
             file.write(wanted, ServerStateParser.parse(worker.ask(WHO_AND_WHAT).get(1)));
         } catch (IOException unwritten) {

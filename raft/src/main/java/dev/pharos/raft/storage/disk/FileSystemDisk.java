@@ -38,19 +38,19 @@ public final class FileSystemDisk implements Disk {
     public static FileSystemDisk at(Path folder) {
         Path absolute = folder.toAbsolutePath().normalize();
         try {
-            make(absolute);
+            createDirectory(absolute);
             return new FileSystemDisk(absolute.toRealPath());
         } catch (IOException e) {
             throw StorageException.io("making", absolute.toString(), e);
         }
     }
 
-    private static void make(Path folder) throws IOException {
+    private static void createDirectory(Path folder) throws IOException {
         Path parent = folder.getParent();
         if (Files.isDirectory(folder) || parent == null) {
             return;
         }
-        make(parent);
+        createDirectory(parent);
         try {
             Files.createDirectory(folder, permissions(folder, "rwx------"));
         } catch (FileAlreadyExistsException e) {

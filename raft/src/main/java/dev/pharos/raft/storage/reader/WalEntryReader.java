@@ -37,12 +37,12 @@ public final class WalEntryReader implements AutoCloseable {
      */
     public List<Entry> read(long reader, EntrySpan span, long maxBytes) {
         Place place = places.remove(reader);
-        List<Entry> read = place == null ? List.of() : readOn(reader, place, span, maxBytes);
+        List<Entry> read = place == null ? List.of() : continueReading(reader, place, span, maxBytes);
         // If the segment was still being written, the cursor may have reached its end too early.
-        return read.isEmpty() ? readAnew(reader, span, maxBytes) : read;
+        return read.isEmpty() ? startReading(reader, span, maxBytes) : read;
     }
 
-    private List<Entry> readOn(long reader, Place place, EntrySpan span, long maxBytes) {
+    private List<Entry> continueReading(long reader, Place place, EntrySpan span, long maxBytes) {
         if (place.next() != span.first()) {
             place.cursor().close();
             return List.of();
@@ -54,7 +54,7 @@ public final class WalEntryReader implements AutoCloseable {
         }
     }
 
-    private List<Entry> readAnew(long reader, EntrySpan span, long maxBytes) {
+    private List<Entry> startReading(long reader, EntrySpan span, long maxBytes) {
         try {
             Optional<SegmentName> start = segmentWith(span.first());
             return start.isPresent() ? readAt(reader, new EntryCursor(disk, start.get()), span, maxBytes) : List.of();

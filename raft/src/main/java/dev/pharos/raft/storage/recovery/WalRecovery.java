@@ -54,7 +54,7 @@ public final class WalRecovery {
     private RecoveredLog recover(WalSummary summary, ScanEnd end, Snapshot snapshot) {
         EntryCollector collector = new EntryCollector(snapshot.at());
         new WalScanner(disk, segmentsFrom(snapshot.at()), collector).run();
-        HardState hardState = possible(summary.hardState(), snapshot.at(), collector.last(), end);
+        HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end);
 
         SegmentFinder.removeUnfinished(disk);
         repair(end);
@@ -74,7 +74,7 @@ public final class WalRecovery {
         return segments.subList(from, segments.size());
     }
 
-    private HardState possible(HardState stored, EntryId start, EntryId last, ScanEnd end) {
+    private HardState consistentHardState(HardState stored, EntryId start, EntryId last, ScanEnd end) {
         long commit = Math.max(stored.commit(), start.index());
         if (stored.commit() < 0 || commit > last.index()) {
             throw StorageException.at(

@@ -76,7 +76,7 @@ final class SegmentPreallocator {
             name = number++ % 2 + SUFFIX;
         }
         try {
-            background.execute(() -> make(name));
+            background.execute(() -> preallocate(name));
         } catch (RejectedExecutionException e) {
             finish(State.NONE, null);
         }
@@ -114,7 +114,7 @@ final class SegmentPreallocator {
         state = State.CLOSED;
     }
 
-    private void make(String name) {
+    private void preallocate(String name) {
         synchronized (this) {
             if (closing) {
                 return;

@@ -51,7 +51,7 @@ class CorruptionTest {
             long bits = workload.log.bytes(segment).length * 8L;
             for (long bit = 0; bit < bits; bit += 3) {
                 long flipped = bit;
-                tryOut(segment, bytes -> {
+                checkDamage(segment, bytes -> {
                     bytes[(int) (flipped >>> 3)] ^= (byte) (1 << (flipped & 7));
                     return bytes;
                 });
@@ -69,7 +69,7 @@ class CorruptionTest {
             for (int length : new int[] {1, 8, 100, 512, 2048}) {
                 for (int from = 0; from + length <= size; from += 4) {
                     int start = from;
-                    tryOut(segment, bytes -> {
+                    checkDamage(segment, bytes -> {
                         Arrays.fill(bytes, start, start + length, (byte) 0);
                         return bytes;
                     });
@@ -85,14 +85,14 @@ class CorruptionTest {
         for (String segment : segments) {
             for (int size = workload.log.bytes(segment).length - 1; size >= 0; size -= 3) {
                 int length = size;
-                tryOut(segment, bytes -> Arrays.copyOf(bytes, length));
+                checkDamage(segment, bytes -> Arrays.copyOf(bytes, length));
             }
         }
         report("shorter files");
         assertThat(outcomes.get(Outcome.DETECTED)).isGreaterThan(500);
     }
 
-    private void tryOut(String segment, UnaryOperator<byte[]> damage) {
+    private void checkDamage(String segment, UnaryOperator<byte[]> damage) {
         byte[] good = workload.log.bytes(segment);
         byte[] bad = damage.apply(good.clone());
         SimDisk log = workload.log.copy();

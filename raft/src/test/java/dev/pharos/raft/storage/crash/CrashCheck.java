@@ -54,7 +54,7 @@ final class CrashCheck {
             cutLog.cutPowerAfterWrites(cut);
             SimDisk sameSnapshots = snapshots.copy();
             List<LogState> nowPossible = new ArrayList<>(possible);
-            finished = openAndGoOn(cutLog, sameSnapshots, nowPossible);
+            finished = recoverAndAppend(cutLog, sameSnapshots, nowPossible);
             Outcomes.tryAll(
                     Effort.SOME,
                     seed + cut,
@@ -62,12 +62,12 @@ final class CrashCheck {
         }
     }
 
-    private static boolean openAndGoOn(SimDisk log, SimDisk snapshots, List<LogState> possible) {
+    private static boolean recoverAndAppend(SimDisk log, SimDisk snapshots, List<LogState> possible) {
         try {
             MemberStorage storage = ScriptedMember.storageOn(log, snapshots);
             RecoveredLog recovered = storage.exists() ? storage.recover() : storage.create(ScriptedMember.IDENTITY);
-            possible.addAll(afterGoingOn(LogState.of(recovered)));
-            goOn(LogState.of(recovered), recovered);
+            possible.addAll(statesDuringAppend(LogState.of(recovered)));
+            appendBatch(LogState.of(recovered), recovered);
             return true;
         } catch (StorageException e) {
             if (!log.isPowerCut()) {
@@ -92,7 +92,7 @@ final class CrashCheck {
             assertThat(recovered.identity()).isEqualTo(ScriptedMember.IDENTITY);
             found = LogState.of(recovered);
             assertThat(possible).contains(found);
-            expected = goOn(found, recovered);
+            expected = appendBatch(found, recovered);
         }
         try (MemberStorage storage = ScriptedMember.storageOn(log, snapshots)) {
             assertThat(LogState.of(storage.recover())).isEqualTo(expected);
@@ -100,8 +100,8 @@ final class CrashCheck {
     }
 
     /** Appends a batch after the recovered end, to check that the log is also writable. Returns the resulting state. */
-    private static LogState goOn(LogState found, RecoveredLog recovered) {
-        List<LogState> after = afterGoingOn(found);
+    private static LogState appendBatch(LogState found, RecoveredLog recovered) {
+        List<LogState> after = statesDuringAppend(found);
         LogState last = after.get(after.size() - 1);
         int known = found.entries().size();
         recovered
@@ -112,8 +112,8 @@ final class CrashCheck {
         return last;
     }
 
-    /** Returns the states while {@link #goOn} writes its batch, one for each record. */
-    private static List<LogState> afterGoingOn(LogState found) {
+    /** Returns the states while {@link #appendBatch} writes its batch, one for each record. */
+    private static List<LogState> statesDuringAppend(LogState found) {
         long term = found.hardState().term() + 1;
         long last = found.snapshot().at().index() + found.entries().size();
         List<LogState> states = new ArrayList<>();

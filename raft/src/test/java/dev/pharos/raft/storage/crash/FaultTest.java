@@ -45,7 +45,7 @@ class FaultTest {
 
     @Test
     void full_disk_stops_the_log_and_loses_nothing_that_was_synced() {
-        long needed = bytesOfAWholeLife();
+        long needed = bytesOfFullWorkload();
         int stopped = 0;
         for (long capacity = 0; capacity < needed; capacity += 200) {
             Workload workload = new Workload(Workload::fullLife);
@@ -85,7 +85,7 @@ class FaultTest {
         });
     }
 
-    private static long bytesOfAWholeLife() {
+    private static long bytesOfFullWorkload() {
         Workload workload = new Workload(Workload::fullLife);
         assertThat(workload.run()).isTrue();
         return workload.log.list().stream()

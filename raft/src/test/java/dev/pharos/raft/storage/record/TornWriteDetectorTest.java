@@ -81,7 +81,7 @@ class TornWriteDetectorTest {
     void record_that_runs_past_the_end_of_the_file_is_a_torn_write() {
         batch(1, 2000);
         file.write(out.content().limit(1024), 0);
-        assertThat(judge()).isTrue();
+        assertThat(detectTornWrite()).isTrue();
     }
 
     @Test
@@ -149,7 +149,7 @@ class TornWriteDetectorTest {
         byte[] bytes = filled();
         harm.change(bytes);
         file.write(ByteBuffer.wrap(bytes), 0);
-        return judge();
+        return detectTornWrite();
     }
 
     private byte[] filled() {
@@ -158,7 +158,7 @@ class TornWriteDetectorTest {
         return bytes;
     }
 
-    private boolean judge() {
+    private boolean detectTornWrite() {
         RecordReader in = new RecordReader(file, 0, Seed.CHAINED);
         Step step = Step.RECORD;
         while (step == Step.RECORD) {

@@ -74,10 +74,10 @@ public final class ProxyNetwork implements AutoCloseable {
     synchronized boolean mayConnect(Route route) {
         return !isClosed
                 && lines.size() < MAX_LINES
-                && random.nextInt(100) >= weather(route).refusedPercent();
+                && random.nextInt(100) >= conditionOf(route).refusedPercent();
     }
 
-    private LinkCondition weather(Route route) {
+    private LinkCondition conditionOf(Route route) {
         return weather.getOrDefault(route, LinkCondition.FAIR);
     }
 
@@ -93,12 +93,12 @@ public final class ProxyNetwork implements AutoCloseable {
 
     /** Waits as long as the condition of the route delays data. Returns false if the connection has ended. */
     synchronized boolean pass(Route route, ProxiedConnection proxiedConnection) throws InterruptedException {
-        int max = weather(route).maxDelayMillis();
+        int max = conditionOf(route).maxDelayMillis();
         long due =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(max == 0 ? 0 : max / 2 + random.nextInt(1 + max / 2));
         while (lines.contains(proxiedConnection)) {
             long left = TimeUnit.NANOSECONDS.toMillis(due - System.nanoTime());
-            if (weather(route).passage() == LinkCondition.Passage.HELD) {
+            if (conditionOf(route).passage() == LinkCondition.Passage.HELD) {
                 wait();
             } else if (left > 0) {
                 wait(left);
