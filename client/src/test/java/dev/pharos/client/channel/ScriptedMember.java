@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
@@ -55,6 +56,7 @@ final class ScriptedMember implements AutoCloseable {
     private static final Context.Key<String> CALLER_TOKEN = Context.key("token");
 
     private final Server server;
+    private final int port;
     private final AtomicInteger logins = new AtomicInteger();
     private final Set<String> tokens = ConcurrentHashMap.newKeySet();
     private final List<String> puts = new CopyOnWriteArrayList<>();
@@ -71,6 +73,7 @@ final class ScriptedMember implements AutoCloseable {
                     .forEach(service ->
                             builder.addService(ServerInterceptors.intercept(service, new RequestInterceptor())));
             server = builder.build().start();
+            port = server.getPort();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -95,7 +98,7 @@ final class ScriptedMember implements AutoCloseable {
     }
 
     String endpoint() {
-        return "127.0.0.1:" + server.getPort();
+        return "127.0.0.1:" + port;
     }
 
     /** Returns the keys that were written to this member. */
@@ -111,8 +114,15 @@ final class ScriptedMember implements AutoCloseable {
         return logins.get();
     }
 
+    /** Returns when the server has stopped. Until then, it may still answer calls on open connections. */
     void stop() {
-        server.shutdownNow();
+        try {
+            if (!server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES)) {
+                throw new IllegalStateException("the member did not stop within a minute");
+            }
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
