@@ -1,5 +1,6 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.server.receive.ConnectionActivity;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -7,25 +8,37 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
 
-/**
- * Limits the number of open connections on all listeners that share this object. A connection beyond the limit is
- * closed as soon as it is accepted, so that the client can try another member immediately. Thread-safe.
- */
+/** Limits the number of open connections on all listeners that share this object. Thread-safe. */
 public final class ConnectionLimit {
+    /** What happens to a new connection when the limit is reached. */
+    public enum WhenFull {
+        /** It is closed at once, so that the client can try another member. */
+        REFUSE,
+        /** It replaces the connection that has been silent for the longest time. If all are in use, it is closed. */
+        EVICT_SILENT
+    }
+
     private final int max;
+    private final WhenFull whenFull;
+    private final Set<Channel> evictable = ConcurrentHashMap.newKeySet();
     private final Runnable onRefused;
     private final AtomicInteger open = new AtomicInteger();
 
-    /** @param onRefused called for each refused connection, on an event loop; must not block */
-    public ConnectionLimit(int max, Runnable onRefused) {
+    /** @param onRefused called for each refused or evicted connection, on an event loop; must not block */
+    public ConnectionLimit(int max, WhenFull whenFull, Runnable onRefused) {
+        this.whenFull = whenFull;
         this.max = max;
         this.onRefused = onRefused;
     }
 
     static ConnectionLimit none() {
-        return new ConnectionLimit(Integer.MAX_VALUE, () -> {});
+        return new ConnectionLimit(Integer.MAX_VALUE, WhenFull.REFUSE, () -> {});
     }
 
     public int openConnections() {
@@ -48,15 +61,38 @@ public final class ConnectionLimit {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object accepted) {
             Channel connection = (Channel) accepted;
-            if (open.incrementAndGet() > max) {
+            if (open.incrementAndGet() > max && !evictSilent(ctx.channel())) {
                 open.decrementAndGet();
                 // Counts before closing, so that the count is correct when the client sees the connection end.
                 onRefused.run();
                 connection.unsafe().closeForcibly();
                 return;
             }
+            ConnectionActivity.of(connection).markWaiting();
             connection.closeFuture().addListener(closed -> open.decrementAndGet());
             ctx.fireChannelRead(connection);
+            if (whenFull == WhenFull.EVICT_SILENT) {
+                evictable.add(connection);
+                connection.closeFuture().addListener(closed -> evictable.remove(connection));
+            }
+        }
+
+        /** The listener accepts nothing more until the evicted connection has released its file. */
+        private boolean evictSilent(Channel listener) {
+            long now = System.nanoTime();
+            ToLongFunction<Channel> silence =
+                    connection -> ConnectionActivity.of(connection).silentNanos(now);
+            Channel oldest =
+                    evictable.stream().max(Comparator.comparingLong(silence)).orElse(null);
+            if (oldest == null || silence.applyAsLong(oldest) < 0 || !evictable.remove(oldest)) {
+                return false;
+            }
+            onRefused.run();
+            listener.config().setAutoRead(false);
+            oldest.closeFuture().addListener(closed -> listener.config().setAutoRead(true));
+            // Bypasses the handlers, which would wait for the rest of a request.
+            oldest.eventLoop().execute(() -> oldest.unsafe().close(oldest.voidPromise()));
+            return true;
         }
     }
 }

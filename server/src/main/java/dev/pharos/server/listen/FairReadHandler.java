@@ -1,5 +1,6 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.server.receive.InvalidRequestThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
@@ -35,6 +36,11 @@ final class FairReadHandler extends ChannelDuplexHandler {
     /** How much to pass on at once; adapted to the time that earlier pieces took. */
     private int pieceBytes = 4 * MIN_PIECE_BYTES;
 
+    private final InvalidRequestThrottle invalidRequests;
+
+    /** The pause before the next turn; 0 unless the connection repeats invalid requests. */
+    private long throttleNanos;
+
     private long turnStartNanos;
     private boolean turnStarted;
 
@@ -52,6 +58,12 @@ final class FairReadHandler extends ChannelDuplexHandler {
     FairReadHandler(ChannelHandler next, LongSupplier clock) {
         this.next = next;
         this.clock = clock;
+        this.invalidRequests = new InvalidRequestThrottle(clock.getAsLong());
+    }
+
+    /** Counts a request that was refused without being read. */
+    void onInvalidRequest(long bytes) {
+        throttleNanos = Math.max(throttleNanos, invalidRequests.pauseNanos(bytes, clock.getAsLong()));
     }
 
     @Override
@@ -80,7 +92,7 @@ final class FairReadHandler extends ChannelDuplexHandler {
             long now = clock.getAsLong();
             adaptPieceSize(bytes, now - before);
             before = now;
-            if (now - turnStartNanos > TURN_NANOS || hasUnreadResponses(ctx)) {
+            if (now - turnStartNanos > TURN_NANOS || throttleNanos > 0 || hasUnreadResponses(ctx)) {
                 pause(ctx);
                 return;
             }
@@ -109,7 +121,8 @@ final class FairReadHandler extends ChannelDuplexHandler {
 
     private void scheduleTurn(ChannelHandlerContext ctx) {
         // A task without a delay would run before the loop handles its other connections.
-        ctx.executor().schedule(() -> resume(ctx), 1, TimeUnit.NANOSECONDS);
+        ctx.executor().schedule(() -> resume(ctx), 1 + throttleNanos, TimeUnit.NANOSECONDS);
+        throttleNanos = 0;
     }
 
     private static boolean hasUnreadResponses(ChannelHandlerContext ctx) {

@@ -21,6 +21,9 @@ final class FieldCount {
 
     private static final int MAX_FIELDS = 100_000;
 
+    /** An unknown field counts as this many, because protobuf needs much more time and memory to keep it. */
+    private static final int UNKNOWN_FIELD_WEIGHT = 20;
+
     /** More fields than an operation of a transaction needs. */
     private static final int FIELDS_PER_OPERATION = 24;
 
@@ -45,17 +48,19 @@ final class FieldCount {
         try {
             new FieldCount(maxOperations).message(CodedInputStream.newInstance(request), type, MAX_LEVELS);
         } catch (IOException malformed) {
-            // Whoever reads it finds the same at the same place, and says so.
+            // The parser fails at the same place and reports it.
         }
     }
 
     private void message(CodedInputStream in, Descriptor type, int maxLevels) throws IOException {
         Map<FieldDescriptor, Integer> operations = new HashMap<>();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            if (--left < 0) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            left -= field == null ? UNKNOWN_FIELD_WEIGHT : 1;
+            // The API has no groups, and skipping one would leave its fields uncounted.
+            if (left < 0 || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
                 throw EtcdError.REQUEST_TOO_LARGE.toException();
             }
-            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             if (field == null
                     || field.getJavaType() != JavaType.MESSAGE
                     || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED

@@ -36,7 +36,7 @@ final class GrpcRequestValidator {
     private GrpcRequestValidator() {}
 
     /** The reason for refusing a request. Passed on in place of the message, so that the service never sees it. */
-    private record Refused(Status status) {}
+    private record Refused(Status status, int requestBytes) {}
 
     /** What a request may be. */
     private record Bounds(int maxBytes, int maxOperations) {}
@@ -100,7 +100,11 @@ final class GrpcRequestValidator {
          */
         @Override
         public Object parse(InputStream stream) {
+            int bytes = bounds.maxBytes();
             try {
+                if (stream instanceof KnownLength) {
+                    bytes = stream.available();
+                }
                 Q request = original.parse(counted(stream));
                 return !(stream instanceof KnownLength)
                                 && request instanceof MessageLite message
@@ -109,9 +113,9 @@ final class GrpcRequestValidator {
                         : request;
             } catch (StatusRuntimeException refused) {
                 // Without a cause, the exception isn't a parse error but a response for the client.
-                return refused.getCause() == null ? new Refused(refused.getStatus()) : unreadable(refused);
+                return new Refused(refused.getCause() == null ? refused.getStatus() : unreadable(refused), bytes);
             } catch (RuntimeException | IOException unreadable) {
-                return unreadable(unreadable);
+                return new Refused(unreadable(unreadable), bytes);
             }
         }
 
@@ -128,13 +132,14 @@ final class GrpcRequestValidator {
         }
 
         private Refused tooLarge(int length) {
-            return new Refused(Status.RESOURCE_EXHAUSTED.withDescription(
-                    "grpc: received message larger than max (" + length + " vs. " + bounds.maxBytes() + ")"));
+            return new Refused(
+                    Status.RESOURCE_EXHAUSTED.withDescription(
+                            "grpc: received message larger than max (" + length + " vs. " + bounds.maxBytes() + ")"),
+                    length);
         }
 
-        private static Refused unreadable(Exception unreadable) {
-            return new Refused(
-                    Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + reason(unreadable)));
+        private static Status unreadable(Exception unreadable) {
+            return Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + reason(unreadable));
         }
 
         private static String reason(Exception unreadable) {
@@ -244,6 +249,7 @@ final class GrpcRequestValidator {
     private static final class CheckingListener<Q> extends ForwardingServerCallListener<Object> {
         private final OriginalCall<Q, ?> call;
         private final ServerCall.Listener<Q> service;
+        private final @Nullable Http2Call http2 = Http2Call.current();
 
         CheckingListener(OriginalCall<Q, ?> call, ServerCall.Listener<Q> service) {
             this.call = call;
@@ -263,6 +269,9 @@ final class GrpcRequestValidator {
         public void onMessage(Object message) {
             if (message instanceof Refused refusal) {
                 call.refuse(refusal);
+                if (http2 != null) {
+                    http2.onInvalidRequest(refusal.requestBytes());
+                }
             } else if (!call.isRefused()) {
                 service.onMessage((Q) message);
             }

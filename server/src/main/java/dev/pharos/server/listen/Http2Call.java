@@ -52,4 +52,12 @@ record Http2Call(GrpcHttp2ConnectionHandler connection, ChannelHandlerContext ct
     void fail(Http2Error code, String reason) {
         connection.onError(ctx, true, Http2Exception.streamError(streamId, code, reason));
     }
+
+    /** Reports an invalid request, so that a connection that repeats long ones is slowed down. */
+    void onInvalidRequest(long bytes) {
+        FairReadHandler reader = ctx.pipeline().get(FairReadHandler.class);
+        if (reader != null) {
+            reader.onInvalidRequest(bytes);
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.server.resources;
 
 import dev.pharos.server.listen.ConnectionLimit;
+import dev.pharos.server.listen.ConnectionLimit.WhenFull;
 import dev.pharos.server.logging.LogThrottle;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.ConnectionMetrics;
@@ -19,9 +20,9 @@ public final class ConnectionLimits {
     public ConnectionLimits(FileBudget files, ConnectionMetrics metrics, ServerLog log) {
         this.metrics = metrics;
         this.log = log;
-        this.clients = createLimit("clients", files.clients());
-        this.peers = createLimit("peers", files.peers());
-        this.monitoring = createLimit("monitoring", files.monitoring());
+        this.clients = createLimit("clients", files.clients(), WhenFull.REFUSE);
+        this.peers = createLimit("peers", files.peers(), WhenFull.EVICT_SILENT);
+        this.monitoring = createLimit("monitoring", files.monitoring(), WhenFull.EVICT_SILENT);
         log.info("dividing the limit of open files")
                 .with("limit", files.limit())
                 .with("files-of-store", files.store())
@@ -30,11 +31,11 @@ public final class ConnectionLimits {
                 .write();
     }
 
-    private ConnectionLimit createLimit(String source, int max) {
+    private ConnectionLimit createLimit(String source, int max, WhenFull whenFull) {
         ConnectionCounts counts = metrics.from(source);
         counts.limit().set(max);
         LogThrottle throttle = new LogThrottle();
-        ConnectionLimit limit = new ConnectionLimit(max, () -> {
+        ConnectionLimit limit = new ConnectionLimit(max, whenFull, () -> {
             counts.refused().increment();
             long refused = throttle.eventsToLog();
             if (refused > 0) {

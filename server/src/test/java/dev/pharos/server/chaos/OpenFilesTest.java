@@ -67,6 +67,30 @@ class OpenFilesTest {
     }
 
     @Test
+    void silent_connections_do_not_keep_members_from_the_peer_port() throws IOException {
+        ServerSettings setting = ServerSettings.in(folder).withBefore(List.of("prlimit", "--nofile=1024"));
+        List<Socket> silent = new ArrayList<>();
+        try (TestServerProcess server = TestServerProcess.start(setting)) {
+            for (int i = 0; i < 300; i++) {
+                silent.add(new Socket(
+                        InetAddress.getLoopbackAddress(), setting.ports().peer()));
+            }
+
+            try (Socket member =
+                    new Socket(InetAddress.getLoopbackAddress(), setting.ports().peer())) {
+                member.setSoTimeout(TIMEOUT_MILLIS);
+                member.getOutputStream()
+                        .write("GET /members HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(isServed(member)).as(server::describe).isTrue();
+            }
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
     void a_member_that_finds_no_more_files_ends_instead_of_hanging() throws IOException, InterruptedException {
         ServerSettings setting = ServerSettings.in(folder).forgetful();
         try (TestServerProcess server = TestServerProcess.start(setting);

@@ -31,7 +31,8 @@ class AttackCampaignTest {
                         FloodAttack.values(),
                         ReaderAttack.values(),
                         PeerAttack.values())
-                .flatMap(Arrays::stream);
+                .flatMap(Arrays::stream)
+                .filter(attack -> attack.toString().matches(System.getProperty("pharos.hostile.only", ".*")));
     }
 
     @ParameterizedTest

@@ -14,7 +14,8 @@ class ConnectionLimitTest {
     private static final String REQUEST = "GET /hello HTTP/1.1\r\nHost: x\r\n\r\n";
 
     private final AtomicInteger refused = new AtomicInteger();
-    private final ConnectionLimit limit = new ConnectionLimit(2, refused::incrementAndGet);
+    private final ConnectionLimit limit =
+            new ConnectionLimit(2, ConnectionLimit.WhenFull.REFUSE, refused::incrementAndGet);
 
     private ListenerGroup listen(ListenerProtocols protocols, EventLoops loops) {
         ListenOptions loopback = ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", 0)), 1 << 20);

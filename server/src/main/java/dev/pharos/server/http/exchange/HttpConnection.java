@@ -1,5 +1,7 @@
 package dev.pharos.server.http.exchange;
 
+import dev.pharos.server.receive.ConnectionActivity;
+import dev.pharos.server.receive.InvalidRequestThrottle;
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
 import io.netty.buffer.Unpooled;
@@ -76,6 +78,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private final RequestHandler handler;
     private final ReceiveBudget budget;
     private final PausableRequestDecoder decoder;
+    private final InvalidRequestThrottle invalidRequests = new InvalidRequestThrottle(System.nanoTime());
     private @Nullable ChannelHandlerContext context;
     private @Nullable ReceiveAccount account;
     private @Nullable ScheduledFuture<?> headDeadline;
@@ -84,6 +87,8 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private boolean inputEnded;
     private boolean closing;
     private boolean lingering;
+    private boolean throttled;
+    private long bodyBytes;
     private int idleSeconds;
 
     private HttpConnection(RequestHandler handler, ReceiveBudget budget) {
@@ -195,6 +200,19 @@ public final class HttpConnection extends ChannelDuplexHandler {
             linger(ctx);
         } else if (!finished.keepAlive() || closing) {
             closeAfterWrites(ctx);
+        } else if (finished.isBadRequest()) {
+            throttle(ctx, invalidRequests.pauseNanos(bodyBytes, System.nanoTime()));
+        }
+    }
+
+    private void throttle(ChannelHandlerContext ctx, long nanos) {
+        if (nanos > 0) {
+            throttled = true;
+            Runnable resume = () -> {
+                throttled = false;
+                advance(ctx);
+            };
+            ctx.executor().schedule(resume, nanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -209,6 +227,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         } else if (next instanceof HttpRequest request) {
             begin(ctx, request);
         } else if (next instanceof HttpContent content && exchange != null) {
+            bodyBytes += content.content().readableBytes();
             handleBody(exchange, content);
         }
     }
@@ -225,6 +244,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
         HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
         exchange = started;
+        bodyBytes = 0;
         if (closing) {
             started.disableKeepAlive();
         }
@@ -325,12 +345,17 @@ public final class HttpConnection extends ChannelDuplexHandler {
     }
 
     private void regulateReading(ChannelHandlerContext ctx) {
+        if (isIdle()) {
+            ConnectionActivity.of(ctx.channel()).markWaiting();
+        } else {
+            ConnectionActivity.of(ctx.channel()).markServing();
+        }
         if (lingering) {
             return;
         }
         // If the client doesn't read its responses, no further requests are processed.
         boolean isWanted = exchange == null
-                ? !closing && ctx.channel().isWritable()
+                ? !closing && !throttled && ctx.channel().isWritable()
                 : !exchange.isBodyRead() && !exchange.isBodyPaused();
         boolean mayWait = exchange == null || !exchange.isBodyPaused();
         ctx.channel().config().setAutoRead(isWanted || (mayWait && decoder.undecodedBytes() <= MAX_WAITING_BYTES));

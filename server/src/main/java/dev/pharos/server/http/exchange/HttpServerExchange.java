@@ -55,6 +55,7 @@ public final class HttpServerExchange {
     private boolean bodyRead;
     private boolean started;
     private boolean ended;
+    private boolean badRequest;
     private boolean disconnectReported;
     private boolean bodyPaused;
     private long discardedBytes;
@@ -205,6 +206,7 @@ public final class HttpServerExchange {
 
     private HttpResponse response(int status, Map<String, String> headers) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, statusOf(status));
+        badRequest = status == HttpResponseStatus.BAD_REQUEST.code();
         HttpHeaders httpHeaders = response.headers();
         commonHeaders.forEach(httpHeaders::set);
         headers.forEach(httpHeaders::set);
@@ -260,6 +262,10 @@ public final class HttpServerExchange {
 
     boolean isResponseEnded() {
         return ended;
+    }
+
+    boolean isBadRequest() {
+        return badRequest;
     }
 
     boolean keepAlive() {

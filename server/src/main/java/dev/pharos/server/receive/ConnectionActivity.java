@@ -1,0 +1,42 @@
+package dev.pharos.server.receive;
+
+import io.netty.channel.Channel;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+
+/**
+ * Records since when a connection has been waiting for its client, so that a full listener can close the one that has
+ * been silent for the longest time. Written by the event loop of the connection, read by any thread.
+ */
+public final class ConnectionActivity {
+    private static final AttributeKey<ConnectionActivity> KEY = AttributeKey.valueOf(ConnectionActivity.class, "own");
+
+    private volatile long lastNanos = System.nanoTime();
+    private volatile boolean isServing;
+
+    private ConnectionActivity() {}
+
+    public static ConnectionActivity of(Channel connection) {
+        Attribute<ConnectionActivity> attribute = connection.attr(KEY);
+        if (attribute.get() == null) {
+            attribute.setIfAbsent(new ConnectionActivity());
+        }
+        return attribute.get();
+    }
+
+    /** The connection has made progress, and now waits for a request or for more of it. */
+    public void markWaiting() {
+        lastNanos = System.nanoTime();
+        isServing = false;
+    }
+
+    /** The server works on a request or streams a response. */
+    public void markServing() {
+        isServing = true;
+    }
+
+    /** Returns how long the connection has been waiting; negative if it isn't. */
+    public long silentNanos(long nowNanos) {
+        return isServing ? -1 : nowNanos - lastNanos;
+    }
+}
