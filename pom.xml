@@ -80,6 +80,7 @@
     <guava.version>33.6.0-jre</guava.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <snakeyaml.version>2.10</snakeyaml.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <pebble.version>4.1.2</pebble.version>
@@ -213,6 +214,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

@@ -68,6 +68,7 @@ import dev.pharos.server.peer.PeerRequestRouter;
 import dev.pharos.server.peer.client.PeerClient;
 import dev.pharos.server.peer.connection.LocalMember;
 import dev.pharos.server.peer.connection.PeerConnectionOptions;
+import dev.pharos.server.peer.connection.PeerDialer;
 import dev.pharos.server.receive.ReceiveLimits;
 import dev.pharos.server.resources.ComponentOptions;
 import dev.pharos.server.resources.ConnectionLimits;
@@ -86,6 +87,7 @@ import dev.pharos.server.telemetry.PeerEventReporter;
 import dev.pharos.server.telemetry.RejectedConnectionLog;
 import dev.pharos.server.telemetry.SlowRequestLog;
 import dev.pharos.server.telemetry.SnapshotInstallLog;
+import dev.pharos.server.tls.MemberTls;
 import dev.pharos.server.warmup.WarmUp;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -113,6 +115,7 @@ public final class KvServer implements AutoCloseable {
     private final ServerMetrics metrics;
     private final ReceiveLimits peerLimits;
     private final ConnectionLimits connectionLimits;
+    private final MemberTls tls;
     private final WorkerPools pools;
     private final ReceivedSnapshotFiles receivedSnapshots;
     private final ActiveStore store;
@@ -160,11 +163,12 @@ public final class KvServer implements AutoCloseable {
         this.resources = resources;
         this.metrics = new ServerMetrics(options.service().http().metrics());
         this.peerLimits = componentOptions.peerLimits(new RejectedConnectionLog(log, "members"));
-        this.connectionLimits = new ConnectionLimits(componentOptions.files(), metrics.connections(), log);
+        this.connectionLimits = new ConnectionLimits(componentOptions, metrics.connections(), log);
 
         DataDir dataDir =
                 DataDir.at(options.member().dataDir(), options.member().walDir());
-        PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout()));
+        this.tls = resources.register(new MemberTls(options, metrics.security(), log));
+        PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout(), tls.peers()));
         RestoreCheck restoreCheck = new RestoreCheck(options, dataDir, peerClient, log);
         lockDataDir(dataDir, restoreCheck);
         this.pools = resources.register(WorkerPools.start());
@@ -281,7 +285,11 @@ public final class KvServer implements AutoCloseable {
                 .withLimits(peerLimits);
         PeerEventReporter listener = new PeerEventReporter(self.id(), metrics.network(), log, this::onMemberRemoved);
         return PeerNetwork.start(
-                self, connectionOptions, eventLoops, SnapshotTransferAdapter.ports(store, receivedSnapshots), listener);
+                self,
+                connectionOptions,
+                new PeerDialer(eventLoops, connectionOptions.dialTimeout(), tls.peers()),
+                SnapshotTransferAdapter.ports(store, receivedSnapshots),
+                listener);
     }
 
     /** Any thread. Reports the removal a second later, so that the answer to the removal request still leaves. */
@@ -383,9 +391,9 @@ public final class KvServer implements AutoCloseable {
                 () -> member.applied().cluster().state(),
                 health,
                 services.peerApi());
-        PeerEndpoints.Limits limits = new PeerEndpoints.Limits(connectionLimits.peers(), peerLimits.budget());
+        var admission = new PeerEndpoints.Admission(tls.peers(), connectionLimits.peers(), peerLimits.budget());
         resources.register(PeerEndpoints.open(
-                componentOptions, eventLoops, router.withRaft(network.requestHandler()), limits, log));
+                componentOptions, eventLoops, router.withRaft(network.requestHandler()), admission, log));
     }
 
     /** Returns when the cluster knows this member's name and client URLs, and a cluster version is set. */
@@ -421,7 +429,8 @@ public final class KvServer implements AutoCloseable {
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
-        ClientEndpoints endpoints = new ClientEndpoints(componentOptions, eventLoops, connectionLimits, log)
+        ClientEndpoints endpoints = new ClientEndpoints(
+                        componentOptions, eventLoops, connectionLimits, tls.clients(), log)
                 .open(grpc, inProcessServer, new HttpServices(monitoring, services::reserveJsonMemory));
         clientResources.register(endpoints::close);
         return endpoints;

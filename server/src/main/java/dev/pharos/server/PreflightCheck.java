@@ -1,18 +1,18 @@
 package dev.pharos.server;
 
-import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.UnusableDataDirException;
 import dev.pharos.server.config.MemberUrls;
+import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.endpoint.ClientEndpoints;
+import dev.pharos.server.endpoint.ListenUrls;
 import dev.pharos.server.listen.AddressCheck;
 import dev.pharos.server.listen.ListenAddress;
 import dev.pharos.server.listen.ListenException;
 import dev.pharos.server.listen.ListeningProcess;
 import dev.pharos.server.logging.ServerLog;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -65,8 +65,7 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
     private List<ListenAddress> listenAddresses() {
         MemberUrls urls = options.member().urls();
         return Stream.of(urls.listenClient(), urls.listenPeer(), urls.listenClientHttp(), urls.listenMetrics())
-                .flatMap(Collection<ServerUrl>::stream)
-                .map(ClientEndpoints::listenAddress)
+                .flatMap(flag -> new ListenUrls(flag).addresses().stream())
                 .toList();
     }
 
@@ -77,6 +76,9 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
             return "port " + port + " is in use by "
                     + ListeningProcess.find(port).orElse("a process of another user")
                     + "; stop that process, or start another server beside it with: " + commandForAnotherServer();
+        }
+        if (failure instanceof SecuritySetupException) {
+            return "the security options cannot be used";
         }
         if (failure instanceof ListenException) {
             return "cannot listen on an address";

@@ -13,10 +13,11 @@ final class ArchitectureTest {
             .allow("http.json")
             .allow("http.gateway", "receive", "http.exchange", "http.json")
             .allow("http.health", "http.exchange", "http.json")
-            .allow("listen", "logging", "receive")
-            .allow("http", "receive", "http.exchange", "http.json", "http.gateway", "http.health", "listen")
             .allow("metrics.instrument")
             .allow("metrics", "config", "metrics.instrument")
+            .allow("tls", "logging", "config", "receive", "metrics.instrument", "metrics")
+            .allow("listen", "logging", "tls", "receive")
+            .allow("http", "receive", "http.exchange", "http.json", "http.gateway", "http.health", "listen")
             .allow("rpc.message")
             .allow("rpc", "rpc.message")
             .allow("systemd", "logging")
@@ -24,11 +25,11 @@ final class ArchitectureTest {
             .allow("bootstrap.discovery", "logging", "config")
             .allow("coordination")
             .allow("disk", "config")
-            .allow("peer.client")
+            .allow("peer.client", "tls")
             .allow("corruption", "logging", "peer.client")
             .allow("peer.codec")
-            .allow("peer.connection", "receive", "http.exchange", "listen", "peer.codec")
-            .allow("peer", "receive", "http.exchange", "http.health", "listen", "peer.codec", "peer.connection")
+            .allow("peer.connection", "tls", "receive", "http.exchange", "listen", "peer.codec")
+            .allow("peer", "receive", "http.exchange", "http.health", "peer.codec", "peer.connection")
             .allow("peer.handler", "http.exchange")
             .allow(
                     "telemetry",
@@ -46,6 +47,7 @@ final class ArchitectureTest {
             .allow("adapter", "http.health", "metrics", "coordination", "peer.client", "peer", "bootstrap")
             .allow(
                     "endpoint",
+                    "tls",
                     "logging",
                     "config",
                     "receive",
@@ -72,6 +74,7 @@ final class ArchitectureTest {
                     "bootstrap")
             .allow(
                     PackageMap.ENTRANCE,
+                    "tls",
                     "logging",
                     "config",
                     "receive",

@@ -23,6 +23,7 @@ class WireArchitectureTest {
             .allow("retry")
             .allow("value")
             .allow("error")
+            .allow("tls")
             .allow("dns");
 
     @Test

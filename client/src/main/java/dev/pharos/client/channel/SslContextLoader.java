@@ -1,20 +1,17 @@
 package dev.pharos.client.channel;
 
-import dev.pharos.client.channel.PemFiles.Identity;
+import dev.pharos.wire.tls.PemFiles;
+import dev.pharos.wire.tls.PemFiles.Identity;
+import dev.pharos.wire.tls.ReloadingFiles;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
@@ -26,23 +23,20 @@ import javax.net.ssl.SSLException;
  * don't put the files on a network file system. Thread-safe.
  */
 final class SslContextLoader {
-    private final TlsOptions options;
-    private final List<Path> files;
+    private static final String RELOAD_FAILED = "changed TLS files can't be used; the previous content stays in use: ";
 
-    /** Of the loaded files, or of files that couldn't be loaded and are not tried again until they change. */
-    private List<Object> loadedVersions;
-
-    private SslContext current;
-    private String failure = "";
+    private final ReloadingFiles<SslContext> context;
 
     /** @throws IllegalArgumentException if the files can't be used */
     SslContextLoader(TlsOptions options) {
-        this.options = options;
-        this.files = Stream.of(options.caCertificates(), options.certificate(), options.key())
+        List<Path> files = Stream.of(options.caCertificates(), options.certificate(), options.key())
                 .flatMap(Optional::stream)
                 .toList();
-        this.loadedVersions = fileVersions();
-        this.current = load(options);
+        this.context = new ReloadingFiles<>(
+                files,
+                () -> load(options),
+                reason ->
+                        System.getLogger(SslContextLoader.class.getName()).log(Level.WARNING, RELOAD_FAILED + reason));
     }
 
     /** Returns a context that uses the newest files for each connection. */
@@ -50,41 +44,14 @@ final class SslContextLoader {
         return new ReloadingSslContext(this);
     }
 
-    synchronized SslContext current() {
-        List<Object> versions = fileVersions();
-        if (!versions.equals(loadedVersions)) {
-            loadedVersions = versions;
-            try {
-                current = load(options);
-                failure = "";
-            } catch (IllegalArgumentException unusable) {
-                failure = "changed TLS files can't be used; the previous content stays in use: "
-                        + files.stream().map(Path::toString).collect(Collectors.joining(", "))
-                        + ": "
-                        + unusable.getMessage();
-                System.getLogger(SslContextLoader.class.getName()).log(Level.WARNING, failure);
-            }
-        }
-        return current;
+    SslContext current() {
+        return context.refresh();
     }
 
     /** Describes why the changed files couldn't be loaded; empty if there is no problem. */
-    synchronized String reloadFailure() {
-        return failure;
-    }
-
-    /** Identifies the current content of the files: modification time, size and file key. */
-    private List<Object> fileVersions() {
-        return files.stream().map(SslContextLoader::fileVersion).toList();
-    }
-
-    private static Object fileVersion(Path file) {
-        try {
-            BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
-            return List.of(seen.lastModifiedTime(), seen.size(), Objects.requireNonNullElse(seen.fileKey(), ""));
-        } catch (IOException missing) {
-            return String.valueOf(missing);
-        }
+    String reloadFailure() {
+        String reason = context.failure();
+        return reason.isEmpty() ? "" : RELOAD_FAILED + reason;
     }
 
     /** @throws IllegalArgumentException if the files can't be used */

@@ -12,9 +12,12 @@ import java.util.stream.Stream;
 record ForeignFileCheck(DataDir dir) {
     private static final int MAX_NAMES = 5;
 
-    /** Files of the file system and of scripts that start a server: logs, process ids, options. */
+    /**
+     * Files of the file system and of scripts that start a server: logs, process ids, options. Generated certificates
+     * ({@code fixtures}) are written before the member.
+     */
     private static final Pattern HARMLESS =
-            Pattern.compile("\\..*|lost\\+found|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
+            Pattern.compile("\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
 
     /** @throws UnusableDataDirException if there are such files */
     void requireNone() {

@@ -46,6 +46,8 @@ final class OptionValidator {
         checkCompaction();
         checkGates();
         checkTls();
+        checkClientTls();
+        checkPeerTls();
     }
 
     private void checkAddresses() {
@@ -177,6 +179,51 @@ final class OptionValidator {
         rejectIf(
                 !hasCertificate && isAnySecure("listen-metrics-urls"),
                 "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
+    }
+
+    private void checkClientTls() {
+        rejectIf(
+                (values.isTrue("auto-tls") || values.isTrue("peer-auto-tls"))
+                        && values.intValue("self-signed-cert-validity") == 0,
+                "--self-signed-cert-validity must be at least 1 (year)");
+        if (isAnySecure("listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
+            requireAuthority("trusted-ca-file", "client-cert-auth", "client-crl-file", "client-cert-allowed-hostname");
+        }
+    }
+
+    private void checkPeerTls() {
+        if (!isAnySecure("listen-peer-urls")) {
+            return;
+        }
+        boolean hasCertificate = values.nonEmpty("peer-cert-file").isPresent();
+        rejectIf(
+                !hasCertificate && !values.isTrue("peer-auto-tls"),
+                "a peer URL with https needs --peer-cert-file and --peer-key-file, or --peer-auto-tls");
+        rejectIf(
+                !hasCertificate && values.nonEmpty("peer-trusted-ca-file").isPresent(),
+                "no CA signs the certificates of --peer-auto-tls; set --peer-cert-file and --peer-key-file,"
+                        + " or remove --peer-trusted-ca-file");
+        rejectIf(
+                !values.names("peer-cert-allowed-cn").isEmpty()
+                        && !values.names("peer-cert-allowed-hostname").isEmpty(),
+                "--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive");
+        requireAuthority(
+                "peer-trusted-ca-file",
+                "peer-client-cert-auth",
+                "peer-crl-file",
+                "peer-cert-allowed-cn",
+                "peer-cert-allowed-hostname");
+    }
+
+    /** Without a CA file, etcd accepts the certificates of all public CAs, or silently checks nothing. */
+    private void requireAuthority(String caFlag, String authFlag, String... restrictions) {
+        if (values.nonEmpty(caFlag).isEmpty()) {
+            String advice = " needs --" + caFlag + ", the CA that signs the certificates to accept";
+            rejectIf(values.isTrue(authFlag), "--" + authFlag + advice);
+            for (String flag : restrictions) {
+                rejectIf(values.nonEmpty(flag).isPresent(), "--" + flag + advice);
+            }
+        }
     }
 
     private static void checkTlsVersion(String version) {

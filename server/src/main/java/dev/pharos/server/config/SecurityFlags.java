@@ -23,8 +23,10 @@ final class SecurityFlags {
                                 .withFileKey(CLIENT_KEY + "cert-file"),
                         flag("key-file", TEXT, "", "Key of the certificate.").withFileKey(CLIENT_KEY + "key-file"),
                         flag("client-cert-file", TEXT, "", "Certificate for calls to itself.")
+                                .withNoEffect("the JSON gateway calls the services inside the process")
                                 .withFileKey(CLIENT_KEY + "client-cert-file"),
                         flag("client-key-file", TEXT, "", "Key of that certificate.")
+                                .withNoEffect("the JSON gateway calls the services inside the process")
                                 .withFileKey(CLIENT_KEY + "client-key-file"),
                         flag("client-cert-auth", BOOL, "false", "Require certificates from clients.")
                                 .withFileKey(CLIENT_KEY + "client-cert-auth"),

@@ -20,6 +20,28 @@ public record SecurityOptions(TlsFiles client, TlsFiles peer, TlsPolicy policy, 
             Optional<String> crlFile,
             TlsCallers callers,
             boolean selfSigned) {
+        public static final TlsFiles NONE = new TlsFiles(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                new TlsCallers(false, List.of(), List.of(), true),
+                false);
+
+        public TlsFiles withCertificate(String certificate, String key) {
+            return new TlsFiles(
+                    Optional.of(certificate),
+                    Optional.of(key),
+                    dialCertFile,
+                    dialKeyFile,
+                    caFile,
+                    crlFile,
+                    callers,
+                    selfSigned);
+        }
+
         /** Whether there is a certificate to serve TLS with. */
         public boolean isPresent() {
             return selfSigned || (certFile.isPresent() && keyFile.isPresent());
@@ -42,6 +64,8 @@ public record SecurityOptions(TlsFiles client, TlsFiles peer, TlsPolicy policy, 
      */
     public record TlsPolicy(
             List<String> cipherSuites, String minVersion, Optional<String> maxVersion, int selfSignedYears) {
+        public static final TlsPolicy DEFAULT = new TlsPolicy(List.of(), "TLS1.2", Optional.empty(), 1);
+
         public TlsPolicy {
             cipherSuites = List.copyOf(cipherSuites);
         }

@@ -17,6 +17,7 @@ public record ServerOptions(
      * not start.
      */
     public List<String> unsupported() {
-        return UnsupportedOptions.find(this);
+        String v2Discovery = bootstrap.discovery().v2DiscoveryUrl();
+        return v2Discovery.isEmpty() ? List.of() : List.of("--discovery=" + v2Discovery);
     }
 }

@@ -135,7 +135,10 @@ final class ServerOptionsFactory {
         }
         return new ServiceOptions(
                 new RequestLimits(
-                        values.intValue("max-txn-ops"), maxRequestBytes, values.longValue("max-concurrent-streams")),
+                        values.intValue("max-txn-ops"),
+                        maxRequestBytes,
+                        values.longValue("max-concurrent-streams"),
+                        positive(values.intValue("max-connections-per-address"), Integer.MAX_VALUE)),
                 new KeepAliveOptions(
                         values.duration("grpc-keepalive-min-time"),
                         values.duration("grpc-keepalive-interval"),
@@ -200,7 +203,7 @@ final class ServerOptionsFactory {
 
     private SecurityOptions security() {
         TlsCallers clients = new TlsCallers(
-                values.isTrue("client-cert-auth"), List.of(), values.names("client-cert-allowed-hostname"), false);
+                values.isTrue("client-cert-auth"), List.of(), values.names("client-cert-allowed-hostname"), true);
         TlsCallers peers = new TlsCallers(
                 values.isTrue("peer-client-cert-auth"),
                 values.names("peer-cert-allowed-cn"),
@@ -226,7 +229,8 @@ final class ServerOptionsFactory {
                 values.nonEmpty(prefix + "trusted-ca-file"),
                 values.nonEmpty((prefix.isEmpty() ? "client-" : prefix) + "crl-file"),
                 callers,
-                values.isTrue(prefix + "auto-tls"));
+                values.isTrue(prefix + "auto-tls")
+                        && values.text(prefix + "cert-file").isEmpty());
     }
 
     private AuthOptions auth() {

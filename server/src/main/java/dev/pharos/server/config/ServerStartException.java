@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
 /** A server can't start. The message tells the user why. */
-public final class ServerStartException extends RuntimeException {
+public class ServerStartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public ServerStartException(String message) {

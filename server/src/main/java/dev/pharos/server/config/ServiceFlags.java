@@ -31,6 +31,11 @@ final class ServiceFlags {
                         flag("max-txn-ops", UINT, "128", "Operations in one branch of a transaction."),
                         flag("max-request-bytes", UINT, "1572864", "Size of the largest request in bytes."),
                         flag(
+                                "max-connections-per-address",
+                                UINT,
+                                "0",
+                                "Connections from one client address; 0 for no limit."),
+                        flag(
                                 "max-concurrent-streams",
                                 UINT32,
                                 "4294967295",

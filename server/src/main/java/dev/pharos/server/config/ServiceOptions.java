@@ -10,7 +10,8 @@ public record ServiceOptions(
         SocketOptions sockets,
         Duration watchProgressInterval) {
     /** Limits for the requests of a client. */
-    public record RequestLimits(int maxTxnOps, int maxRequestBytes, long maxConcurrentStreams) {}
+    public record RequestLimits(
+            int maxTxnOps, int maxRequestBytes, long maxConcurrentStreams, int maxConnectionsPerAddress) {}
 
     /**
      * Keepalive pings on client connections.

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * Real servers inside this JVM, on loopback and free ports, for tests and experiments. Their data is in a directory of
  * the caller. A single-member cluster can be started again from its directory. A larger cluster can't, because its
  * members know each other by ports that the next cluster wouldn't have; stop and start its members one by one instead.
+ *
+ * <p>With {@code --cert-file} or {@code --auto-tls} among the flags, the client URLs use https; likewise for peers.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
@@ -40,7 +42,7 @@ public final class LocalCluster implements AutoCloseable {
      */
     public static LocalCluster start(Path dataDir, String... flags) throws InterruptedException {
         LocalMemberAddress address =
-                LocalMemberAddress.allocate(List.of("default")).get(0);
+                LocalMemberAddress.allocate(List.of("default"), flags).get(0);
         return startMembers(List.of(new LocalServer(address, dataDir, flags(List.of(address), flags))));
     }
 
@@ -53,7 +55,7 @@ public final class LocalCluster implements AutoCloseable {
      */
     public static LocalCluster start(Path dataDir, int members, String... flags) throws InterruptedException {
         List<LocalMemberAddress> addresses = LocalMemberAddress.allocate(
-                IntStream.range(0, members).mapToObj(number -> "m" + number).toList());
+                IntStream.range(0, members).mapToObj(number -> "m" + number).toList(), flags);
         return startMembers(addresses.stream()
                 .map(address -> new LocalServer(address, dataDir.resolve(address.name()), flags(addresses, flags)))
                 .toList());
@@ -108,8 +110,8 @@ public final class LocalCluster implements AutoCloseable {
      * @param flags more command-line flags
      */
     public LocalServer newMember(Path dataDir, String... flags) {
-        LocalMemberAddress own =
-                LocalMemberAddress.allocate(List.of("m" + members.size())).get(0);
+        LocalMemberAddress own = LocalMemberAddress.allocate(List.of("m" + members.size()), flags)
+                .get(0);
         List<LocalMemberAddress> all = Stream.concat(members.stream().map(LocalServer::address), Stream.of(own))
                 .toList();
         List<String> joining = Stream.concat(flags(all, flags).stream(), Stream.of("--initial-cluster-state=existing"))

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Name and URLs of one member of a {@link LocalCluster}. */
 public record LocalMemberAddress(String name, String clientUrl, String peerUrl) {
@@ -28,7 +29,7 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
     private static final Deque<DatagramSocket> RESERVATIONS = new ArrayDeque<>();
 
     /** Chooses free ports for these members and reserves them. */
-    static List<LocalMemberAddress> allocate(List<String> names) {
+    static List<LocalMemberAddress> allocate(List<String> names, String... flags) {
         Deque<Integer> ports = new ArrayDeque<>();
         while (ports.size() < names.size() * PORTS_PER_MEMBER) {
             int port = ThreadLocalRandom.current().nextInt(MIN_PORT, MAX_PORT);
@@ -37,7 +38,7 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
             }
         }
         return names.stream()
-                .map(name -> new LocalMemberAddress(name, url(ports.remove()), url(ports.remove())))
+                .map(name -> new LocalMemberAddress(name, url(ports.remove()), url(ports.remove())).securedBy(flags))
                 .toList();
     }
 
@@ -57,6 +58,17 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
 
     private static String url(int port) {
         return "http://127.0.0.1:" + port;
+    }
+
+    /** Changes the URLs to https where the flags provide a certificate. */
+    private LocalMemberAddress securedBy(String... flags) {
+        return new LocalMemberAddress(name, secured(clientUrl, "", flags), secured(peerUrl, "peer-", flags));
+    }
+
+    private static String secured(String url, String prefix, String... flags) {
+        boolean hasCertificate =
+                Stream.of(flags).anyMatch(flag -> flag.matches("--?" + prefix + "(cert-file(=.+)?|auto-tls(=true)?)"));
+        return hasCertificate ? url.replace("http:", "https:") : url;
     }
 
     /** The flag {@code --initial-cluster} for these members. */

@@ -6,6 +6,7 @@ import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class LocalServer {
 
     /** The client address, as {@code host:port}. */
     public String endpoint() {
-        return address.clientUrl().substring("http://".length());
+        return URI.create(address.clientUrl()).getAuthority();
     }
 
     /** The peer URL. */

@@ -15,7 +15,6 @@ import dev.pharos.server.listen.EventLoops;
 import dev.pharos.server.listen.GrpcServerConfig;
 import dev.pharos.server.listen.KeepAlive;
 import dev.pharos.server.listen.KeepAlive.IdlePings;
-import dev.pharos.server.listen.ListenAddress;
 import dev.pharos.server.listen.ListenOptions;
 import dev.pharos.server.listen.ListenerGroup;
 import dev.pharos.server.listen.ListenerProtocols;
@@ -25,7 +24,7 @@ import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.resources.ComponentOptions;
 import dev.pharos.server.resources.ConnectionLimits;
 import dev.pharos.server.telemetry.RejectedConnectionLog;
-import java.nio.file.Path;
+import dev.pharos.server.tls.TlsContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -45,6 +44,7 @@ public final class ClientEndpoints {
     private final ServerOptions options;
     private final EventLoops eventLoops;
     private final ConnectionLimits connectionLimits;
+    private final TlsContext tls;
     private final ServerLog log;
     private final ReceiveBudget budget;
     private final List<ListenerGroup> listeners = new ArrayList<>();
@@ -54,7 +54,9 @@ public final class ClientEndpoints {
             ComponentOptions componentOptions,
             EventLoops eventLoops,
             ConnectionLimits connectionLimits,
+            TlsContext tls,
             ServerLog log) {
+        this.tls = tls;
         this.connectionLimits = connectionLimits;
         this.componentOptions = componentOptions;
         this.options = componentOptions.options();
@@ -131,14 +133,15 @@ public final class ClientEndpoints {
     }
 
     private int open(List<ServerUrl> urls, ListenerProtocols protocols, ConnectionLimit limit) {
-        ListenOptions listen = ListenOptions.of(
-                        urls.stream().map(ClientEndpoints::listenAddress).toList(), componentOptions.maxMessageBytes())
+        ListenUrls listenUrls = new ListenUrls(urls);
+        ListenOptions listen = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
                 .withBudget(budget)
                 .withKeepAlive(keepAlive(options.service().keepAlive()))
                 .withReuse(socketReuse(options.service().sockets()))
                 .withMaxConcurrentStreams((int)
                         Math.min(Integer.MAX_VALUE, options.service().limits().maxConcurrentStreams()));
-        ListenerGroup listener = ListenerGroup.start(listen, protocols, eventLoops, limit);
+        ListenerGroup listener =
+                ListenerGroup.start(listen, listenUrls.secure(protocols, tls, budget), eventLoops, limit);
         listeners.add(listener);
         return listener.port();
     }
@@ -161,20 +164,14 @@ public final class ClientEndpoints {
     private void logReady(List<ServerUrl> urls, String traffic) {
         for (ServerUrl url : urls) {
             log.info("ready to serve client requests").write();
-            log.info("serving client traffic insecurely; this is strongly discouraged!")
+            log.info(
+                            url.isSecure()
+                                    ? "serving client traffic securely"
+                                    : "serving client traffic insecurely; this is strongly discouraged!")
                     .with("traffic", traffic)
                     .with("address", url.address())
                     .write();
         }
-    }
-
-    public static ListenAddress listenAddress(ServerUrl url) {
-        if (url.scheme() == ServerUrl.Scheme.UNIX || url.scheme() == ServerUrl.Scheme.UNIXS) {
-            return ListenAddress.unix(Path.of(url.address()));
-        }
-        int colon = url.address().lastIndexOf(':');
-        String host = url.address().substring(0, colon).replace("[", "").replace("]", "");
-        return ListenAddress.tcp(host, Integer.parseInt(url.address().substring(colon + 1)));
     }
 
     public int clientPort() {

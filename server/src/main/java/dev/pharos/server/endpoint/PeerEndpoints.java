@@ -11,6 +11,7 @@ import dev.pharos.server.listen.ListenerProtocols;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.resources.ComponentOptions;
+import dev.pharos.server.tls.TlsContext;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,27 +22,31 @@ public final class PeerEndpoints {
     private PeerEndpoints() {}
 
     /**
-     * Limits for all peers together.
+     * What the connections of peers must satisfy.
      *
      * @param incompleteMessages memory for messages that are not complete yet
      */
-    public record Limits(ConnectionLimit connections, ReceiveBudget incompleteMessages) {}
+    public record Admission(TlsContext tls, ConnectionLimit connections, ReceiveBudget incompleteMessages) {}
 
     /** Opens the listeners for all peer URLs, or none if one fails. Closing the result closes them. */
     public static AutoCloseable open(
             ComponentOptions componentOptions,
             EventLoops eventLoops,
             RequestHandler requestHandler,
-            Limits limits,
+            Admission admission,
             ServerLog log) {
         List<ServerUrl> urls = componentOptions.options().member().urls().listenPeer();
-        ListenOptions listenOptions = ListenOptions.of(
-                        urls.stream().map(ClientEndpoints::listenAddress).toList(), componentOptions.maxMessageBytes())
+        ListenUrls listenUrls = new ListenUrls(urls);
+        ListenOptions listenOptions = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
                 .withReuse(ClientEndpoints.socketReuse(
                         componentOptions.options().service().sockets()));
         ListenerProtocols http = ListenerProtocols.httpOnly(
-                pipeline -> HttpConnection.install(pipeline, requestHandler, limits.incompleteMessages()));
-        ListenerGroup listener = ListenerGroup.start(listenOptions, http, eventLoops, limits.connections());
+                pipeline -> HttpConnection.install(pipeline, requestHandler, admission.incompleteMessages()));
+        ListenerGroup listener = ListenerGroup.start(
+                listenOptions,
+                listenUrls.secure(http, admission.tls(), admission.incompleteMessages()),
+                eventLoops,
+                admission.connections());
         urls.forEach(url ->
                 log.info("serving peer traffic").with("address", url.address()).write());
         return () -> listener.stop(DRAIN_TIMEOUT);

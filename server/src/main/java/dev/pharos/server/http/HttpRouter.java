@@ -81,7 +81,7 @@ public final class HttpRouter implements RequestHandler {
     public ExchangeListener handle(HttpServerExchange exchange) {
         if (access.isPresent()) {
             String host = exchange.head().host();
-            if (!access.get().allowsHost(host)) {
+            if (exchange.tlsSession().isEmpty() && !access.get().allowsHost(host)) {
                 exchange.respond(HttpAccessPolicy.misdirected(host));
                 return ExchangeListener.IGNORING;
             }

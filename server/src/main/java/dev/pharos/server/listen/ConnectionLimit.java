@@ -1,5 +1,7 @@
 package dev.pharos.server.listen;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import dev.pharos.server.receive.ConnectionActivity;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -8,10 +10,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /** Limits the number of open connections on all listeners that share this object. Thread-safe. */
@@ -25,32 +30,39 @@ public final class ConnectionLimit {
     }
 
     private final int max;
+    private final int maxPerAddress;
+    private final Multiset<InetAddress> addresses = ConcurrentHashMultiset.create();
     private final WhenFull whenFull;
     private final Set<Channel> evictable = ConcurrentHashMap.newKeySet();
     private final Runnable onRefused;
     private final AtomicInteger open = new AtomicInteger();
 
     /** @param onRefused called for each refused or evicted connection, on an event loop; must not block */
-    public ConnectionLimit(int max, WhenFull whenFull, Runnable onRefused) {
+    public ConnectionLimit(int max, int maxPerAddress, WhenFull whenFull, Runnable onRefused) {
+        this.maxPerAddress = maxPerAddress;
         this.whenFull = whenFull;
         this.max = max;
         this.onRefused = onRefused;
     }
 
     static ConnectionLimit none() {
-        return new ConnectionLimit(Integer.MAX_VALUE, WhenFull.REFUSE, () -> {});
+        return new ConnectionLimit(Integer.MAX_VALUE, Integer.MAX_VALUE, WhenFull.REFUSE, () -> {});
     }
 
     public int openConnections() {
         return open.get();
     }
 
-    /** A factory for listening channels that enforce this limit. */
-    ChannelFactory<ServerChannel> channels(Class<? extends ServerChannel> type) {
+    /**
+     * A factory for listening channels that enforce this limit.
+     *
+     * @param onAccepted receives each connection before the listener adds its handlers
+     */
+    ChannelFactory<ServerChannel> channels(Class<? extends ServerChannel> type, Consumer<Channel> onAccepted) {
         ChannelFactory<? extends ServerChannel> factory = new ReflectiveChannelFactory<>(type);
         return () -> {
             ServerChannel serverChannel = factory.newChannel();
-            serverChannel.pipeline().addLast(new AcceptHandler());
+            serverChannel.pipeline().addLast(new AcceptHandler(onAccepted));
             return serverChannel;
         };
     }
@@ -58,23 +70,39 @@ public final class ConnectionLimit {
     /** Handles accepted connections before they are registered with an event loop. */
     @Sharable
     private final class AcceptHandler extends ChannelInboundHandlerAdapter {
+        private final Consumer<Channel> onAccepted;
+
+        AcceptHandler(Consumer<Channel> onAccepted) {
+            this.onAccepted = onAccepted;
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object accepted) {
             Channel connection = (Channel) accepted;
-            if (open.incrementAndGet() > max && !evictSilent(ctx.channel())) {
-                open.decrementAndGet();
+            InetAddress address = connection.remoteAddress() instanceof InetSocketAddress tcp
+                    ? tcp.getAddress()
+                    : InetAddress.getLoopbackAddress();
+            boolean isFull = open.incrementAndGet() > max;
+            if (addresses.add(address, 1) >= maxPerAddress || (isFull && !evictSilent(ctx.channel()))) {
+                release(address);
                 // Counts before closing, so that the count is correct when the client sees the connection end.
                 onRefused.run();
                 connection.unsafe().closeForcibly();
                 return;
             }
             ConnectionActivity.of(connection).markWaiting();
-            connection.closeFuture().addListener(closed -> open.decrementAndGet());
+            connection.closeFuture().addListener(closed -> release(address));
+            onAccepted.accept(connection);
             ctx.fireChannelRead(connection);
             if (whenFull == WhenFull.EVICT_SILENT) {
                 evictable.add(connection);
                 connection.closeFuture().addListener(closed -> evictable.remove(connection));
             }
+        }
+
+        private void release(InetAddress address) {
+            addresses.remove(address);
+            open.decrementAndGet();
         }
 
         /** The listener accepts nothing more until the evicted connection has released its file. */

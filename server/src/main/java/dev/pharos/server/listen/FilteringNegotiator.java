@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Sets up gRPC connections without TLS, with the handlers that limit messages and open calls and share the event loop
+ * Sets up gRPC connections, with the handlers that limit messages and open calls and share the event loop
  * fairly.
  */
 final class FilteringNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {

@@ -41,7 +41,9 @@ final class GrpcListener implements BoundListener {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         EventLoops.socketAddress(address),
                         credentials(http, options, protocols.grpc().orElseThrow()))
-                .channelFactory(limit.channels(loops.serverChannelType(address)))
+                .channelFactory(limit.channels(
+                        loops.serverChannelType(address),
+                        connection -> protocols.installTls(connection, options.protocolTimeout())))
                 .bossEventLoopGroup(loops.group())
                 .workerEventLoopGroup(loops.group())
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
@@ -70,10 +72,7 @@ final class GrpcListener implements BoundListener {
 
     private static ServerCredentials credentials(
             Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
-        return InternalNettyServerCredentials.create(
-                http.isPresent()
-                        ? new SharedPortNegotiator(http.get(), options, services)
-                        : new FilteringNegotiator(options, services));
+        return InternalNettyServerCredentials.create(new SharedPortNegotiator(http, options, services));
     }
 
     private static void limit(NettyServerBuilder builder, ListenOptions options) {

@@ -19,11 +19,18 @@ final class HttpListener implements BoundListener {
     }
 
     static HttpListener open(
-            ListenAddress address, ListenOptions options, HttpPipeline http, EventLoops loops, ConnectionLimit limit) {
-        HttpConnectionGroup connections = new HttpConnectionGroup(http);
+            ListenAddress address,
+            ListenOptions options,
+            ListenerProtocols protocols,
+            EventLoops loops,
+            ConnectionLimit limit) {
+        HttpConnectionGroup connections =
+                new HttpConnectionGroup(protocols.http().orElseThrow());
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(limit.channels(loops.serverChannelType(address)))
+                .channelFactory(limit.channels(
+                        loops.serverChannelType(address),
+                        connection -> protocols.installTls(connection, options.protocolTimeout())))
                 .option(ChannelOption.SO_BACKLOG, GrpcListener.BACKLOG)
                 .childHandler(new ChannelInitializer<>() {
                     @Override

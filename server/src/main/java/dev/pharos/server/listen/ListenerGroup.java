@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** The listeners of a server, from binding the addresses to closing the last connection. */
 public final class ListenerGroup {
@@ -25,21 +26,24 @@ public final class ListenerGroup {
      * @throws ListenException if an address can't be bound
      */
     public static ListenerGroup start(ListenOptions options, ListenerProtocols protocols, EventLoops loops) {
-        return start(options, protocols, loops, ConnectionLimit.none());
+        return start(options, address -> protocols, loops, ConnectionLimit.none());
     }
 
     /** Binds all addresses, with a limit of open connections that other listeners may share. */
     public static ListenerGroup start(
-            ListenOptions options, ListenerProtocols protocols, EventLoops loops, ConnectionLimit limit) {
+            ListenOptions options,
+            Function<ListenAddress, ListenerProtocols> protocolsAt,
+            EventLoops loops,
+            ConnectionLimit limit) {
         List<BoundListener> opened = new ArrayList<>();
         try {
             for (ListenAddress address : options.addresses()) {
                 removeOldSocket(address);
+                ListenerProtocols protocols = protocolsAt.apply(address);
                 opened.add(
                         protocols.grpc().isPresent()
                                 ? GrpcListener.open(address, options, protocols, loops, limit)
-                                : HttpListener.open(
-                                        address, options, protocols.http().orElseThrow(), loops, limit));
+                                : HttpListener.open(address, options, protocols, loops, limit));
             }
         } catch (RuntimeException refused) {
             opened.forEach(BoundListener::shutdown);

@@ -1,15 +1,20 @@
 package dev.pharos.server.listen;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
+import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 // The pipeline shows that the channel is closed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ProtocolSniffer extends ByteToMessageDecoder {
-    private static final Object NEGOTIATION_START = InternalProtocolNegotiationEvent.getDefault();
+    private static final ProtocolNegotiationEvent NEGOTIATION_START = InternalProtocolNegotiationEvent.getDefault();
 
     private final Supplier<ChannelHandler> grpc;
-    private final HttpConnectionGroup http;
+    private final Optional<HttpConnectionGroup> http;
     private final Duration timeout;
     private @Nullable ScheduledFuture<?> timeoutTask;
 
-    ProtocolSniffer(Supplier<ChannelHandler> grpc, HttpConnectionGroup http, Duration timeout) {
+    ProtocolSniffer(Supplier<ChannelHandler> grpc, Optional<HttpConnectionGroup> http, Duration timeout) {
         this.grpc = grpc;
         this.http = http;
         this.timeout = timeout;
@@ -55,7 +60,9 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
         ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
         try {
             int available = Math.min(in.readableBytes(), preface.readableBytes());
-            if (!in.slice(in.readerIndex(), available).equals(preface.slice(0, available))) {
+            if (http.isEmpty()) {
+                switchToGrpc(ctx);
+            } else if (!in.slice(in.readerIndex(), available).equals(preface.slice(0, available))) {
                 switchToHttp(ctx);
             } else if (available == preface.readableBytes()) {
                 switchToGrpc(ctx);
@@ -72,15 +79,26 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     }
 
     private void switchToGrpc(ChannelHandlerContext ctx) {
-        ctx.pipeline().addFirst(new WriteConsolidationHandler());
+        ctx.pipeline().addBefore(ctx.name(), null, new WriteConsolidationHandler());
         ctx.pipeline().addAfter(ctx.name(), null, grpc.get());
-        ctx.fireUserEventTriggered(NEGOTIATION_START);
+        ctx.fireUserEventTriggered(negotiationStart(ctx.pipeline().get(SslHandler.class)));
         ctx.pipeline().remove(this);
+    }
+
+    /** Calls find the TLS session of their connection among their attributes. */
+    private static ProtocolNegotiationEvent negotiationStart(@Nullable SslHandler tls) {
+        if (tls == null) {
+            return NEGOTIATION_START;
+        }
+        Attributes attributes = Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
+                .build();
+        return InternalProtocolNegotiationEvent.withAttributes(NEGOTIATION_START, attributes);
     }
 
     private void switchToHttp(ChannelHandlerContext ctx) {
         InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());
-        http.add(ctx.channel());
+        http.orElseThrow().add(ctx.channel());
         ctx.pipeline().remove(this);
     }
 

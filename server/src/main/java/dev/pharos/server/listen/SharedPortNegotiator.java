@@ -5,14 +5,15 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.netty.channel.ChannelHandler;
 import io.netty.util.AsciiString;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Puts a {@link ProtocolSniffer} in front of gRPC's own protocol negotiation. */
 final class SharedPortNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator plaintext;
-    private final HttpConnectionGroup http;
+    private final Optional<HttpConnectionGroup> http;
     private final Duration protocolTimeout;
 
-    SharedPortNegotiator(HttpConnectionGroup http, ListenOptions options, GrpcServerConfig services) {
+    SharedPortNegotiator(Optional<HttpConnectionGroup> http, ListenOptions options, GrpcServerConfig services) {
         this.plaintext = new FilteringNegotiator(options, services);
         this.http = http;
         this.protocolTimeout = options.protocolTimeout();

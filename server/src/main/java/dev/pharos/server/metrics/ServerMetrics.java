@@ -25,6 +25,7 @@ public final class ServerMetrics {
     private final WatchMetrics watches = new WatchMetrics(registry);
     private final NetworkMetrics network = new NetworkMetrics(registry);
     private final ConnectionMetrics connections = new ConnectionMetrics(registry);
+    private final SecurityMetrics security = new SecurityMetrics(registry);
     private final HealthMetrics health = new HealthMetrics(registry);
     private final GrpcMetrics grpc;
     private final Gauge scrapesInFlight;
@@ -76,6 +77,10 @@ public final class ServerMetrics {
 
     public NetworkMetrics network() {
         return network;
+    }
+
+    public SecurityMetrics security() {
+        return security;
     }
 
     public ConnectionMetrics connections() {

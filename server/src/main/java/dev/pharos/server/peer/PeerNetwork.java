@@ -5,7 +5,6 @@ import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.transport.Inbox;
 import dev.pharos.raft.transport.Transport;
 import dev.pharos.server.http.exchange.RequestHandler;
-import dev.pharos.server.listen.EventLoops;
 import dev.pharos.server.peer.connection.DeferredInbox;
 import dev.pharos.server.peer.connection.LocalMember;
 import dev.pharos.server.peer.connection.PeerConnectionContext;
@@ -41,7 +40,7 @@ public final class PeerNetwork implements Transport, AutoCloseable {
     private final RaftRequestRouter requestRouter;
     private final ScheduledFuture<?> heartbeats;
 
-    private PeerNetwork(PeerConnectionContext context, EventLoops eventLoops, SnapshotTransferPorts snapshots) {
+    private PeerNetwork(PeerConnectionContext context, SnapshotTransferPorts snapshots) {
         this.context = context;
         this.registry = new PeerRegistry(context);
         this.receiverThreads = new ThreadPoolExecutor(
@@ -56,26 +55,26 @@ public final class PeerNetwork implements Transport, AutoCloseable {
         this.snapshotSender = new SnapshotSender(context, snapshots.source());
         this.requestRouter = new RaftRequestRouter(context, registry, snapshotReceiver);
         long nanos = context.options().heartbeatInterval().toNanos();
-        this.heartbeats = eventLoops
-                .group()
+        this.heartbeats = context.dialer()
+                .nextLoop()
                 .scheduleWithFixedDelay(
                         () -> registry.forEach(PeerConnections::heartbeat), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Starts a network that has no members yet. The event loops must outlive it. Own peer URLs that other members can't
-     * connect to are reported, but are no error, because a single member needs none.
+     * Starts a network that has no members yet. It closes the dialer, whose event loops must outlive it. Own peer URLs
+     * that other members can't connect to are reported, but are no error, because a single member needs none.
      */
     public static PeerNetwork start(
             LocalMember self,
             PeerConnectionOptions options,
-            EventLoops eventLoops,
+            PeerDialer dialer,
             SnapshotTransferPorts snapshots,
             PeerListener listener) {
         self.peerUrls().forEach(url -> reportIfInvalid(self.id(), url, listener));
-        PeerDialer dialer = new PeerDialer(eventLoops, options.dialTimeout());
+
         PeerConnectionContext context = new PeerConnectionContext(self, options, dialer, new DeferredInbox(), listener);
-        return new PeerNetwork(context, eventLoops, snapshots);
+        return new PeerNetwork(context, snapshots);
     }
 
     private static void reportIfInvalid(long self, String url, PeerListener listener) {

@@ -20,6 +20,8 @@ import java.util.function.LongConsumer;
 public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileBudget files) {
     private static final int KEPT_COMPACTION_HASHES = 10;
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
+    private static final long CONNECTION_BYTES = 10 * 1024;
+    private static final long TLS_CONNECTION_BYTES = 18 * 1024;
     private static final long MIN_PEER_MESSAGE_LIMIT = 16 << 20;
 
     /** The limit of etcd's members. */
@@ -58,6 +60,12 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
                         memory.pendingProposalBytes(),
                         2L * options.service().limits().maxRequestBytes()),
                 requestTimeoutMillis(options.raft()));
+    }
+
+    /** As many as there are files for, and as fit into half of the heap. */
+    int maxClientConnections() {
+        long bytes = options.security().client().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
+        return (int) Math.min(files.clients(), memory.heapBytes() / 2 / bytes);
     }
 
     /** The largest message that a client may send: the largest request and its overhead. */

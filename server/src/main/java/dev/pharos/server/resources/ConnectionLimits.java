@@ -17,31 +17,35 @@ public final class ConnectionLimits {
     private final ConnectionLimit peers;
     private final ConnectionLimit monitoring;
 
-    public ConnectionLimits(FileBudget files, ConnectionMetrics metrics, ServerLog log) {
+    public ConnectionLimits(ComponentOptions options, ConnectionMetrics metrics, ServerLog log) {
+        FileBudget files = options.files();
+        int perAddress = options.options().service().limits().maxConnectionsPerAddress();
         this.metrics = metrics;
         this.log = log;
-        this.clients = createLimit("clients", files.clients(), WhenFull.REFUSE);
-        this.peers = createLimit("peers", files.peers(), WhenFull.EVICT_SILENT);
-        this.monitoring = createLimit("monitoring", files.monitoring(), WhenFull.EVICT_SILENT);
+        this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REFUSE);
+        this.peers = createLimit("peers", files.peers(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
+        this.monitoring = createLimit("monitoring", files.monitoring(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         log.info("dividing the limit of open files")
                 .with("limit", files.limit())
                 .with("files-of-store", files.store())
-                .with("connections-of-clients", files.clients())
+                .with("connections-of-clients", options.maxClientConnections())
                 .with("connections-of-peers", files.peers())
                 .write();
     }
 
-    private ConnectionLimit createLimit(String source, int max, WhenFull whenFull) {
+    private ConnectionLimit createLimit(String source, int max, int maxPerAddress, WhenFull whenFull) {
         ConnectionCounts counts = metrics.from(source);
         counts.limit().set(max);
         LogThrottle throttle = new LogThrottle();
-        ConnectionLimit limit = new ConnectionLimit(max, whenFull, () -> {
+        ConnectionLimit limit = new ConnectionLimit(max, maxPerAddress, whenFull, () -> {
             counts.refused().increment();
             long refused = throttle.eventsToLog();
             if (refused > 0) {
-                log.warn("refusing connections: their share of the limit of open files is used up")
+                log.warn("refusing connections: too many are open, in total or from one address")
                         .with("from", source)
-                        .with("open", max)
+                        .with("open", counts.open().value())
+                        .with("limit", max)
+                        .with("limit-per-address", Math.min(max, maxPerAddress))
                         .with("refused", refused)
                         .write();
             }

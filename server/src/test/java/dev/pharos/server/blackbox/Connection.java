@@ -8,6 +8,7 @@ import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.ssl.SslContext;
 import java.util.concurrent.TimeUnit;
 
 /** A gRPC connection to one server, with a stub for each of its services. */
@@ -31,6 +32,14 @@ public final class Connection implements AutoCloseable {
         return new Connection(NettyChannelBuilder.forAddress(
                         endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)))
                 .usePlaintext()
+                .maxInboundMessageSize(LARGEST_ANSWER_BYTES)
+                .build());
+    }
+
+    /** Creates a connection with TLS. */
+    public static Connection to(String endpoint, SslContext tls) {
+        return new Connection(NettyChannelBuilder.forTarget("dns:///" + endpoint)
+                .sslContext(tls)
                 .maxInboundMessageSize(LARGEST_ANSWER_BYTES)
                 .build());
     }

@@ -16,6 +16,7 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.peer.client.PeerClient;
+import dev.pharos.server.tls.TlsContext;
 import dev.pharos.wire.dns.SrvResolver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +37,7 @@ class BootstrapTest {
     private static final long CLUSTER = 0xabcL;
     private static final String OWN = "http://127.0.0.1:1";
 
-    private final PeerClient client = new PeerClient(Duration.ofSeconds(10));
+    private final PeerClient client = new PeerClient(Duration.ofSeconds(10), TlsContext.withoutFiles());
     private HttpServer peer;
     private String peerUrl;
     private volatile List<ClusterMember> knownMembers = List.of();

@@ -74,12 +74,12 @@ class FlagTableTest {
     }
 
     @Test
-    void only_one_flag_is_unknown_to_etcd() {
+    void few_flags_are_unknown_to_etcd() {
         List<String> etcdFlags =
                 Stream.concat(flags(), deprecatedFlags()).map(row -> row.get(0)).toList();
         assertThat(TABLE.current().keySet())
                 .filteredOn(name -> !etcdFlags.contains(name))
-                .containsExactly("port-offset");
+                .containsExactlyInAnyOrder("port-offset", "max-connections-per-address");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package dev.pharos.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,27 +79,22 @@ class OptionValidatorTest {
     @Test
     void unsupported_options_are_listed() {
         assertThat(TestConfigReader.options().unsupported()).isEmpty();
-        assertThat(TestConfigReader.options(
-                                "--listen-client-urls=https://127.0.0.1:1",
-                                "--advertise-client-urls=https://127.0.0.1:1",
-                                "--cert-file=c",
-                                "--key-file=k",
-                                "--peer-auto-tls",
-                                "--client-cert-auth",
-                                "--peer-client-cert-auth",
-                                "--discovery=http://d:1")
-                        .unsupported())
-                .containsExactly(
-                        "--listen-client-urls=https://127.0.0.1:1",
-                        "--advertise-client-urls=https://127.0.0.1:1",
-                        "--cert-file=c",
-                        "--key-file=k",
-                        "--client-cert-auth",
-                        "--peer-auto-tls",
-                        "--peer-client-cert-auth",
-                        "--discovery=http://d:1");
+        assertThat(TestConfigReader.options("--discovery=http://d:1").unsupported())
+                .containsExactly("--discovery=http://d:1");
         assertThat(TestConfigReader.options("--discovery-srv=example.org", "--discovery-srv-name=x")
                         .unsupported())
                 .isEmpty();
+    }
+
+    @Test
+    void checks_of_client_certificates_need_a_ca() {
+        for (String flag : List.of("--peer-client-cert-auth", "--peer-crl-file=f", "--peer-cert-allowed-cn=n")) {
+            assertThat(TestConfigReader.error(TestConfigReader.refused(
+                            "--listen-peer-urls=https://127.0.0.1:1", "--peer-auto-tls", flag)))
+                    .contains("needs --peer-trusted-ca-file");
+        }
+        assertThat(TestConfigReader.error(TestConfigReader.refused(
+                        "--listen-metrics-urls=https://127.0.0.1:1", "--auto-tls", "--client-cert-auth")))
+                .contains("needs --trusted-ca-file");
     }
 }

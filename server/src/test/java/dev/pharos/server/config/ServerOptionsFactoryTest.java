@@ -41,7 +41,8 @@ class ServerOptionsFactoryTest {
         assertThat(options.storage().compaction())
                 .isEqualTo(new CompactionOptions(new Retention.Everything(), 1000, Duration.ofMillis(10)));
         assertThat(options.service().watchProgressInterval()).hasMinutes(10);
-        assertThat(options.service().limits()).isEqualTo(new ServiceOptions.RequestLimits(128, 1572864, 4294967295L));
+        assertThat(options.service().limits())
+                .isEqualTo(new ServiceOptions.RequestLimits(128, 1572864, 4294967295L, Integer.MAX_VALUE));
         assertThat(options.gates().enabled())
                 .containsExactlyInAnyOrder(
                         FeatureGate.TXN_MODE_WRITE_WITH_SHARED_BUFFER, FeatureGate.FAST_LEASE_KEEP_ALIVE);

@@ -15,11 +15,11 @@ class ConnectionLimitTest {
 
     private final AtomicInteger refused = new AtomicInteger();
     private final ConnectionLimit limit =
-            new ConnectionLimit(2, ConnectionLimit.WhenFull.REFUSE, refused::incrementAndGet);
+            new ConnectionLimit(2, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REFUSE, refused::incrementAndGet);
 
     private ListenerGroup listen(ListenerProtocols protocols, EventLoops loops) {
         ListenOptions loopback = ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", 0)), 1 << 20);
-        return ListenerGroup.start(loopback, protocols, loops, limit);
+        return ListenerGroup.start(loopback, address -> protocols, loops, limit);
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.pharos.server.peer.client.PeerHashResponse;
 import dev.pharos.server.peer.client.PeerRejectedException;
 import dev.pharos.server.peer.client.PeerUnreachableException;
 import dev.pharos.server.peer.client.RemoteCluster;
+import dev.pharos.server.tls.TlsContext;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -43,7 +44,7 @@ class PeerApiTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = LocalCluster.start(folder);
-        client = new PeerClient(Duration.ofSeconds(10));
+        client = new PeerClient(Duration.ofSeconds(10), TlsContext.withoutFiles());
         channel = ManagedChannelBuilder.forTarget(cluster.endpoint())
                 .usePlaintext()
                 .build();

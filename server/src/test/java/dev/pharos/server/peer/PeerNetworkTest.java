@@ -178,15 +178,15 @@ final class PeerNetworkTest {
     }
 
     @Test
-    void tls_and_unix_peer_urls_are_rejected() {
+    void unix_peer_urls_are_rejected() {
         TestMember one = member(1);
-        one.setMembers(2, "https://127.0.0.1:2380");
-        one.events.await("unusable 2 the peer URL https://127.0.0.1:2380 is not supported: use http://");
+        one.setMembers(2, "unix://127.0.0.1:2380");
+        one.events.await("unusable 2 the peer URL unix://127.0.0.1:2380 is not supported: use http://");
         one.network.send(new TimeoutNow(new Envelope(1, 2, 3)));
         one.events.await("send failed 2 the member has no usable peer URL");
         assertThatThrownBy(() -> PeerUrl.parse("unix:///tmp/x:1"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("TLS and Unix sockets don't work");
+                .hasMessageContaining("Unix sockets don't work");
     }
 
     @Test

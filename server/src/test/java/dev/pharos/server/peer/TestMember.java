@@ -11,6 +11,8 @@ import dev.pharos.server.listen.ListenerGroup;
 import dev.pharos.server.listen.ListenerProtocols;
 import dev.pharos.server.peer.connection.LocalMember;
 import dev.pharos.server.peer.connection.PeerConnectionOptions;
+import dev.pharos.server.peer.connection.PeerDialer;
+import dev.pharos.server.tls.TlsContext;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
@@ -50,7 +52,11 @@ final class TestMember implements AutoCloseable {
                 loops);
         LocalMember self = new LocalMember(id, cluster, List.of(url()), "3.6.6", "3.0.0");
         this.network = PeerNetwork.start(
-                self, options, loops, new SnapshotTransferPorts(snapshots::open, snapshots::begin), events);
+                self,
+                options,
+                new PeerDialer(loops, options.dialTimeout(), TlsContext.withoutFiles()),
+                new SnapshotTransferPorts(snapshots::open, snapshots::begin),
+                events);
         requestHandler.set(network.requestHandler());
     }
 

@@ -19,7 +19,7 @@ public final class TokenDiscovery implements AutoCloseable {
     private final String membersPrefix;
 
     public TokenDiscovery(ClusterDiscoveryOptions options) {
-        this.client = new DiscoveryKvClient(options.endpoints(), options.timeouts());
+        this.client = new DiscoveryKvClient(options);
         String prefix = ROOT + options.token() + "/";
         this.sizeKey = prefix + "_config/size";
         this.membersPrefix = prefix + "members/";

@@ -12,13 +12,16 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLSession;
 
 /**
  * One HTTP request and its response. Owned by the event loop of the connection; only {@link #respond} may be called on
@@ -71,6 +74,12 @@ public final class HttpServerExchange {
 
     public RequestHead head() {
         return head;
+    }
+
+    /** The TLS session of the connection; empty without TLS. */
+    public Optional<SSLSession> tlsSession() {
+        return Optional.ofNullable(ctx.pipeline().get(SslHandler.class))
+                .map(tls -> tls.engine().getSession());
     }
 
     /** The event loop of the connection. */

@@ -13,6 +13,7 @@ import com.google.protobuf.Parser;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.model.CompletionCause;
+import dev.pharos.server.tls.TlsContext;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
@@ -51,7 +52,7 @@ public final class PeerClient implements AutoCloseable {
     private final Duration timeout;
 
     /** @param timeout for one request to one URL */
-    public PeerClient(Duration timeout) {
+    public PeerClient(Duration timeout, TlsContext tls) {
         ThreadFactory threadFactory = task -> {
             Thread thread = new Thread(task, "peer-questions");
             thread.setDaemon(true);
@@ -66,6 +67,8 @@ public final class PeerClient implements AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(timeout)
+                .sslContext(tls.clientContext())
+                .sslParameters(tls.clientParameters())
                 .executor(threads)
                 .build();
     }

@@ -1,6 +1,7 @@
 package dev.pharos.server.peer.connection;
 
 import dev.pharos.server.listen.EventLoops;
+import dev.pharos.server.tls.TlsContext;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -25,10 +26,12 @@ public final class PeerDialer implements AutoCloseable {
 
     private final EventLoops eventLoops;
     private final Duration dialTimeout;
+    private final TlsContext tls;
     private final ThreadPoolExecutor lookups;
     private final BackgroundHostResolver resolver;
 
-    public PeerDialer(EventLoops eventLoops, Duration dialTimeout) {
+    public PeerDialer(EventLoops eventLoops, Duration dialTimeout, TlsContext tls) {
+        this.tls = tls;
         this.eventLoops = eventLoops;
         this.dialTimeout = dialTimeout;
         this.lookups = new ThreadPoolExecutor(
@@ -41,7 +44,7 @@ public final class PeerDialer implements AutoCloseable {
         this.resolver = new BackgroundHostResolver(lookups);
     }
 
-    EventLoop nextLoop() {
+    public EventLoop nextLoop() {
         return eventLoops.group().next();
     }
 
@@ -60,6 +63,9 @@ public final class PeerDialer implements AutoCloseable {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (url.isSecure()) {
+                            channel.pipeline().addLast(tls.newClientHandler(channel, url.host(), url.port()));
+                        }
                         channel.pipeline()
                                 .addLast(
                                         new ReadTimeoutHandler(timeout.toNanos(), TimeUnit.NANOSECONDS),

@@ -3,8 +3,8 @@ package dev.pharos.server.peer.connection;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/** A peer URL. Only {@code http} is supported so far. */
-public record PeerUrl(String host, int port) {
+/** A peer URL, with {@code http} or {@code https}. */
+public record PeerUrl(String host, int port, boolean isSecure) {
     private static final int MAX_PORT = 65_535;
 
     /**
@@ -19,14 +19,15 @@ public record PeerUrl(String host, int port) {
         } catch (URISyntaxException malformed) {
             throw new IllegalArgumentException("the peer URL " + text + " is malformed", malformed);
         }
-        if (!"http".equals(uri.getScheme())) {
+        boolean isSecure = "https".equals(uri.getScheme());
+        if (!isSecure && !"http".equals(uri.getScheme())) {
             throw new IllegalArgumentException("the peer URL " + text
-                    + " is not supported: use http://; TLS and Unix sockets don't work between members yet");
+                    + " is not supported: use http:// or https://; Unix sockets don't work between members");
         }
         if (uri.getHost() == null || uri.getPort() < 1 || uri.getPort() > MAX_PORT) {
             throw new IllegalArgumentException("the peer URL " + text + " must name a host and a port");
         }
-        return new PeerUrl(bare(uri.getHost()), uri.getPort());
+        return new PeerUrl(bare(uri.getHost()), uri.getPort(), isSecure);
     }
 
     private static String bare(String host) {
@@ -40,6 +41,6 @@ public record PeerUrl(String host, int port) {
 
     @Override
     public String toString() {
-        return "http://" + authority();
+        return (isSecure ? "https://" : "http://") + authority();
     }
 }

@@ -1,4 +1,4 @@
-package dev.pharos.client.channel;
+package dev.pharos.wire.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * {@code RSA PRIVATE KEY} and {@code EC PRIVATE KEY}, which tools of etcd and Kubernetes write. Error messages are
  * those of Go's {@code crypto/tls}.
  */
-final class PemFiles {
+public final class PemFiles {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----", Pattern.DOTALL);
     private static final String CERTIFICATE = "CERTIFICATE";
@@ -46,14 +46,18 @@ final class PemFiles {
     }
 
     /** A private key and its certificate chain, with the owner's certificate first. */
-    record Identity(PrivateKey key, List<X509Certificate> chain) {
-        X509Certificate[] certificates() {
+    public record Identity(PrivateKey key, List<X509Certificate> chain) {
+        public X509Certificate[] certificates() {
             return chain.toArray(new X509Certificate[0]);
         }
     }
 
-    /** @throws IllegalArgumentException if a file can't be used, or if the key doesn't match the certificate */
-    static Identity loadIdentity(Path certificate, Path key) {
+    /**
+     * Reads a certificate chain and its key.
+     *
+     * @throws IllegalArgumentException if a file can't be used, or if the key doesn't match the certificate
+     */
+    public static Identity loadIdentity(Path certificate, Path key) {
         List<PemBlock> certificates = blocks(certificate);
         List<PemBlock> keys = blocks(key);
         List<X509Certificate> chain = certificates(certificates);
@@ -72,7 +76,7 @@ final class PemFiles {
      *
      * @throws IllegalArgumentException if there are none
      */
-    static X509Certificate[] loadCertificates(Path file) {
+    public static X509Certificate[] loadCertificates(Path file) {
         List<X509Certificate> found = certificates(blocks(file));
         if (found.isEmpty()) {
             throw new IllegalArgumentException("no certificate found in " + file);
@@ -81,7 +85,7 @@ final class PemFiles {
     }
 
     private static List<PemBlock> blocks(Path file) {
-        Matcher matcher = BLOCK.matcher(read(file));
+        Matcher matcher = BLOCK.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
         List<PemBlock> blocks = new ArrayList<>();
         while (matcher.find()) {
             blocks.add(new PemBlock(matcher.group(1), matcher.group(2)));
@@ -89,9 +93,14 @@ final class PemFiles {
         return blocks;
     }
 
-    private static String read(Path file) {
+    /**
+     * Reads a whole file.
+     *
+     * @throws IllegalArgumentException with the name of the file and the reason, if it can't be read
+     */
+    public static byte[] read(Path file) {
         try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
+            return Files.readAllBytes(file);
         } catch (NoSuchFileException missing) {
             throw new IllegalArgumentException("open " + file + ": no such file or directory", missing);
         } catch (IOException unreadable) {

@@ -1,4 +1,4 @@
-package dev.pharos.client.channel;
+package dev.pharos.wire.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.security.PublicKey;

@@ -1,10 +1,10 @@
-package dev.pharos.client.channel;
+package dev.pharos.wire.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.channel.PemFiles.Identity;
 import dev.pharos.testkit.tls.TestCertificate;
+import dev.pharos.wire.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,24 @@
+package dev.pharos.server.metrics;
+
+import dev.pharos.server.metrics.instrument.Counter;
+import dev.pharos.server.metrics.instrument.Gauge;
+import dev.pharos.server.metrics.instrument.LabelledMetric;
+import dev.pharos.server.metrics.instrument.MetricRegistry;
+
+/** Metrics of TLS. etcd has none, so the names are our own. */
+public final class SecurityMetrics {
+    public final LabelledMetric<Gauge> certificateExpiry;
+    public final LabelledMetric<Gauge> reloadFailed;
+    public final LabelledMetric<Counter> rejectedConnections;
+
+    SecurityMetrics(MetricRegistry registry) {
+        certificateExpiry = registry.gauges(
+                "pharos_tls_certificate_expiry_timestamp_seconds",
+                "When the first certificate of a file expires, in seconds since 1970.",
+                "for",
+                "use");
+        reloadFailed = registry.gauges("pharos_tls_reload_failed", "1 while changed TLS files can't be used.", "for");
+        rejectedConnections = registry.counters(
+                "pharos_tls_rejected_connections_total", "Failed handshakes and revoked connections.", "for");
+    }
+}
