@@ -81,6 +81,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <bcrypt.version>0.10.2</bcrypt.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <pebble.version>4.1.2</pebble.version>
@@ -219,6 +221,16 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.favre.lib</groupId>
+        <artifactId>bcrypt</artifactId>
+        <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

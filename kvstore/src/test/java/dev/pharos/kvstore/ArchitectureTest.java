@@ -22,9 +22,11 @@ final class ArchitectureTest {
             .allow("backup", "model", "backend", "cluster", "mvcc.record", "bbolt")
             .allow("datadir", "backend", "cluster", "mvcc", "bbolt")
             .allow("validation", "model")
-            .allow("apply", "model", "failpoint", "backend", "alarm", "cluster", "lease", "mvcc", "validation")
+            .allow("auth", "model", "lease", "validation")
+            .allow("apply", "auth", "model", "failpoint", "backend", "alarm", "cluster", "lease", "mvcc", "validation")
             .allow(
                     "activestore",
+                    "auth",
                     "model",
                     "failpoint",
                     "backend",
@@ -35,9 +37,10 @@ final class ArchitectureTest {
                     "backup",
                     "datadir",
                     "apply")
-            .allow("proposal", "model", "apply")
+            .allow("proposal", "auth", "model", "apply")
             .allow(
                     "operations",
+                    "auth",
                     "model",
                     "failpoint",
                     "alarm",

@@ -22,13 +22,13 @@ import dev.pharos.kvstore.proposal.RequestIdGenerator;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchHubContext;
 import dev.pharos.raft.node.RaftNode;
-import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.storage.record.LogIdentity;
 import dev.pharos.raft.transport.Transport;
 import dev.pharos.server.adapter.HttpLeaderClient;
 import dev.pharos.server.adapter.MemberHealthAdapter;
 import dev.pharos.server.adapter.PeerMembershipSync;
 import dev.pharos.server.adapter.SnapshotTransferAdapter;
+import dev.pharos.server.auth.Authenticator;
 import dev.pharos.server.bootstrap.Bootstrap;
 import dev.pharos.server.bootstrap.BootstrapSources;
 import dev.pharos.server.bootstrap.MemberRemovedException;
@@ -39,11 +39,12 @@ import dev.pharos.server.clusterversion.DowngradeMonitor;
 import dev.pharos.server.clusterversion.MemberPublisher;
 import dev.pharos.server.clusterversion.PeerVersionCollector;
 import dev.pharos.server.config.FeatureGate;
+import dev.pharos.server.config.SecurityOptions;
+import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.corruption.InitialCorruptCheck;
 import dev.pharos.server.corruption.PeerHashCollector;
-import dev.pharos.server.disk.FailpointDisk;
 import dev.pharos.server.endpoint.ClientEndpoints;
 import dev.pharos.server.endpoint.ClientEndpoints.HttpServices;
 import dev.pharos.server.endpoint.GrpcServiceSet;
@@ -61,6 +62,7 @@ import dev.pharos.server.leadership.SingleVoterElection;
 import dev.pharos.server.listen.EventLoops;
 import dev.pharos.server.listen.GrpcServerConfig;
 import dev.pharos.server.listen.ResponseLimits;
+import dev.pharos.server.logging.AuditLog;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.ServerMetrics;
 import dev.pharos.server.peer.PeerNetwork;
@@ -76,6 +78,7 @@ import dev.pharos.server.resources.FileBudget;
 import dev.pharos.server.resources.MemoryBudget;
 import dev.pharos.server.resources.ResourceCloser;
 import dev.pharos.server.resources.WorkerPools;
+import dev.pharos.server.rpc.AuthInterceptor;
 import dev.pharos.server.rpc.ClientMetadataInterceptor;
 import dev.pharos.server.rpc.LeaderRequiredInterceptor;
 import dev.pharos.server.rpc.LearnerInterceptor;
@@ -89,13 +92,17 @@ import dev.pharos.server.telemetry.SlowRequestLog;
 import dev.pharos.server.telemetry.SnapshotInstallLog;
 import dev.pharos.server.tls.MemberTls;
 import dev.pharos.server.warmup.WarmUp;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -116,15 +123,20 @@ public final class KvServer implements AutoCloseable {
     private final ReceiveLimits peerLimits;
     private final ConnectionLimits connectionLimits;
     private final MemberTls tls;
+    private final Optional<AuditLog> auditLog;
     private final WorkerPools pools;
     private final ReceivedSnapshotFiles receivedSnapshots;
     private final ActiveStore store;
     private final WatchHub watchHub;
     private final EventLoops eventLoops;
     private final MemberContext member;
+    private final Authenticator authenticator;
     private final ClientEndpoints clientEndpoints;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean removalReported = new AtomicBoolean();
+
+    /** Set after the log has been replayed: the logins in it may have expired long ago. */
+    private volatile BiConsumer<InternalRaftRequest, AppliedResult> logins = (request, result) -> {};
 
     /**
      * Starts a member and returns when it serves clients.
@@ -171,8 +183,9 @@ public final class KvServer implements AutoCloseable {
         PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout(), tls.peers()));
         RestoreCheck restoreCheck = new RestoreCheck(options, dataDir, peerClient, log);
         lockDataDir(dataDir, restoreCheck);
+        this.auditLog = options.security().audit().map(this::openAuditLog);
         this.pools = resources.register(WorkerPools.start());
-        RaftStorage raftStorage = resources.register(openRaftStorage(dataDir));
+        RaftStorage raftStorage = resources.register(new RaftStorage(dataDir, options.storage(), pools.segments()));
 
         BootstrapSources sources = BootstrapSources.of(peerClient, log);
         Bootstrap initialBootstrap = Bootstrap.of(raftStorage.storage(), options, sources);
@@ -197,6 +210,7 @@ public final class KvServer implements AutoCloseable {
         membership.follow(store.replicatedState().cluster().state());
         this.member = startRaftNode(bootstrap, raftStorage, network, membership);
 
+        this.authenticator = resources.register(new Authenticator(member, options.security(), log));
         GrpcServiceSet services = resources.register(createServices(membership, peerClient));
         MemberHealthAdapter health =
                 new MemberHealthAdapter(member, options.raft().election().multipliedBy(2));
@@ -204,6 +218,7 @@ public final class KvServer implements AutoCloseable {
         restoreCheck.awaitRestoredPeer();
         network.attach(member.node());
         joinCluster(peerClient);
+        logins = authenticator::onApplied;
         startLeaderTasks(services, membership, peerHashes);
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
@@ -215,39 +230,6 @@ public final class KvServer implements AutoCloseable {
         StartupLog.write(log, options, dataDir);
         restoreCheck.checkPeers();
         resources.register(dataDir.lock(DATA_DIR_LOCK_TIMEOUT, componentOptions.backend()));
-    }
-
-    private RaftStorage openRaftStorage(DataDir dataDir) {
-        return new RaftStorage(MemberStorage.on(
-                FailpointDisk.log(dataDir.log(), options.storage().durability()),
-                FailpointDisk.snapshots(dataDir.snapshots()),
-                FailpointDisk.walOptions(options.storage().maxLogFiles()),
-                pools.segments()));
-    }
-
-    /** Closes the WAL and the snapshots after a failed start, unless the Raft node owns them already. One thread. */
-    private static final class RaftStorage implements AutoCloseable {
-        private final MemberStorage storage;
-        private boolean ownedByNode;
-
-        RaftStorage(MemberStorage storage) {
-            this.storage = storage;
-        }
-
-        MemberStorage storage() {
-            return storage;
-        }
-
-        void transferToNode() {
-            ownedByNode = true;
-        }
-
-        @Override
-        public void close() {
-            if (!ownedByNode) {
-                storage.close();
-            }
-        }
     }
 
     private ActiveStore openStore(DataDir dataDir, LogIdentity identity) {
@@ -345,7 +327,11 @@ public final class KvServer implements AutoCloseable {
         return new KvStateMachine(
                 store.state(),
                 MetricsBindings.instrument(store, metrics),
-                new Listeners(watchHub, leadership, applyMetrics, membership::follow),
+                new Listeners(
+                        watchHub,
+                        leadership,
+                        applyMetrics.andThen((request, result) -> logins.accept(request, result)),
+                        membership::follow),
                 componentOptions.membershipRules());
     }
 
@@ -382,7 +368,8 @@ public final class KvServer implements AutoCloseable {
                 member,
                 store,
                 watchHub,
-                new ServiceContext(pools, componentOptions, membership, new HttpLeaderClient(peerClient)));
+                new ServiceContext(
+                        pools, componentOptions, membership, new HttpLeaderClient(peerClient), authenticator));
     }
 
     private void openPeerEndpoints(GrpcServiceSet services, MemberHealthAdapter health, PeerNetwork network) {
@@ -422,7 +409,7 @@ public final class KvServer implements AutoCloseable {
         metrics.grpc().onSlowCall(options.diagnostics().slowRequestThreshold(), new SlowRequestLog(log));
         GrpcServerConfig grpc = new GrpcServerConfig(
                 services.definitions(),
-                createInterceptors(),
+                createInterceptors(services),
                 List.of(metrics.grpc()),
                 ResponseLimits.defaults(pools.readers()),
                 options.service().limits().maxTxnOps());
@@ -431,13 +418,16 @@ public final class KvServer implements AutoCloseable {
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
         ClientEndpoints endpoints = new ClientEndpoints(
                         componentOptions, eventLoops, connectionLimits, tls.clients(), log)
-                .open(grpc, inProcessServer, new HttpServices(monitoring, services::reserveJsonMemory));
+                .open(
+                        grpc,
+                        inProcessServer,
+                        new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser));
         clientResources.register(endpoints::close);
         return endpoints;
     }
 
     /** Also starts the detector that ends the streams which require a leader when there is none. */
-    private List<ServerInterceptor> createInterceptors() {
+    private List<ServerInterceptor> createInterceptors(GrpcServiceSet services) {
         LeaderRequiredInterceptor leaderRequired = new LeaderRequiredInterceptor();
         Runnable onLeaderLost = () -> {
             watchHub.leaderLost();
@@ -447,7 +437,25 @@ public final class KvServer implements AutoCloseable {
         new LeaderLossDetector(hasLeader, onLeaderLost)
                 .start(pools.timer(), options.raft().election());
         return List.of(
-                new LearnerInterceptor(member::isLearner), new ClientMetadataInterceptor(hasLeader), leaderRequired);
+                new LearnerInterceptor(member::isLearner),
+                new ClientMetadataInterceptor(hasLeader),
+                leaderRequired,
+                new AuthInterceptor(
+                        services.definitions(),
+                        member,
+                        authenticator,
+                        auditLog,
+                        options.service().limits().maxTxnOps()));
+    }
+
+    private AuditLog openAuditLog(SecurityOptions.AuditOptions audit) {
+        try {
+            return resources.register(
+                    new AuditLog(audit.file(), audit.rotation(), metrics.security().lostAuditRecords::add, log));
+        } catch (IOException failure) {
+            throw new SecuritySetupException(
+                    "--audit-log", "create its directory and allow writing: " + failure, failure);
+        }
     }
 
     /** The port of the first client URL. */

@@ -19,11 +19,12 @@ final class ArchitectureTest {
             .allow("listen", "logging", "tls", "receive")
             .allow("http", "receive", "http.exchange", "http.json", "http.gateway", "http.health", "listen")
             .allow("rpc.message")
-            .allow("rpc", "rpc.message")
+            .allow("coordination")
+            .allow("auth", "logging", "config", "tls", "http.gateway")
+            .allow("rpc", "logging", "auth", "coordination", "rpc.message")
             .allow("systemd", "logging")
             .allow("warmup", "listen")
             .allow("bootstrap.discovery", "logging", "config")
-            .allow("coordination")
             .allow("disk", "config")
             .allow("peer.client", "tls")
             .allow("corruption", "logging", "peer.client")
@@ -38,7 +39,6 @@ final class ArchitectureTest {
                     "http.health",
                     "metrics.instrument",
                     "metrics",
-                    "rpc",
                     "peer.codec",
                     "peer.connection")
             .allow("clusterversion", "logging", "config", "peer.client")
@@ -47,6 +47,7 @@ final class ArchitectureTest {
             .allow("adapter", "http.health", "metrics", "coordination", "peer.client", "peer", "bootstrap")
             .allow(
                     "endpoint",
+                    "auth",
                     "tls",
                     "logging",
                     "config",
@@ -74,6 +75,7 @@ final class ArchitectureTest {
                     "bootstrap")
             .allow(
                     PackageMap.ENTRANCE,
+                    "auth",
                     "tls",
                     "logging",
                     "config",

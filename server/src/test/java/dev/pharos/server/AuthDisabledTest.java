@@ -10,7 +10,6 @@ import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc.AuthBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.AuthStatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Requests of the auth service, over gRPC and HTTP, while authentication is disabled. */
 class AuthDisabledTest {
-    private static final String NOT_SUPPORTED = "users and roles are not supported by this version yet";
 
     @TempDir
     private Path home;
@@ -33,7 +31,7 @@ class AuthDisabledTest {
     private LocalCluster cluster;
 
     @Test
-    void authentication_is_disabled_and_user_requests_are_unimplemented() throws Exception {
+    void authentication_is_disabled_until_there_is_a_root_user() throws Exception {
         try (LocalCluster started = LocalCluster.start(home);
                 LocalClusterClient client = new LocalClusterClient(started)) {
             cluster = started;
@@ -53,21 +51,13 @@ class AuthDisabledTest {
                         AuthenticateRequest.newBuilder().setName("root").build())))
                 .isEqualTo("FAILED_PRECONDITION etcdserver: authentication is not enabled");
         assertThat(errorOf(() -> auth.authEnable(AuthEnableRequest.getDefaultInstance())))
-                .isEqualTo("UNIMPLEMENTED " + NOT_SUPPORTED);
-        assertThat(errorOf(() -> auth.userAdd(
-                        AuthUserAddRequest.newBuilder().setName("a").build())))
-                .isEqualTo("UNIMPLEMENTED " + NOT_SUPPORTED);
+                .isEqualTo("FAILED_PRECONDITION etcdserver: root user does not exist");
     }
 
     private void http() throws Exception {
         assertThat(post("status").body()).contains("\"authRevision\":\"1\"").doesNotContain("enabled");
         assertThat(post("authenticate").statusCode()).isEqualTo(400);
         assertThat(post("authenticate").body()).contains("\"code\":9", "authentication is not enabled");
-        for (String path : new String[] {"enable", "user/add", "user/list", "role/add", "role/grant"}) {
-            HttpResponse<String> response = post(path);
-            assertThat(response.statusCode()).as(path).isEqualTo(501);
-            assertThat(response.body()).as(path).contains("\"code\":12", NOT_SUPPORTED);
-        }
     }
 
     private HttpResponse<String> post(String path) throws Exception {

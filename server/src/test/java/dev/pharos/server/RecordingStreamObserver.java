@@ -2,6 +2,7 @@ package dev.pharos.server;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,10 @@ public final class RecordingStreamObserver<T> implements StreamObserver<T> {
             throw new AssertionError("no message arrived in time");
         }
         return message;
+    }
+
+    public List<T> unread() {
+        return List.copyOf(received);
     }
 
     boolean isDone() {

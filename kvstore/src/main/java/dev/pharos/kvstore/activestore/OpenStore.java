@@ -6,6 +6,7 @@ import dev.pharos.kvstore.apply.AppliedStateWriter;
 import dev.pharos.kvstore.apply.LoadedState;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
+import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
@@ -40,6 +41,7 @@ record OpenStore(Backend backend, LoadedState state) {
                 writer,
                 new AlarmStore(reader.alarms(), writer),
                 new ClusterStateStore(reader.cluster(), writer),
+                new AuthStore(reader.auth(), writer),
                 headerFactory);
         return new OpenStore(backend, new LoadedState(replicated, writer, reader.applied()));
     }
@@ -60,6 +62,7 @@ record OpenStore(Backend backend, LoadedState state) {
                 replicated.persistence(),
                 replicated.alarms(),
                 replicated.cluster(),
+                replicated.auth(),
                 replicated.headerFactory());
         return new OpenStore(backend, new LoadedState(withLeases, state.writer(), state.applied()));
     }
@@ -70,6 +73,7 @@ record OpenStore(Backend backend, LoadedState state) {
         reader.leases();
         reader.alarms();
         reader.cluster();
+        reader.auth();
     }
 
     MvccStore store() {

@@ -13,10 +13,11 @@ public final class AppliedResult {
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedFuture(null);
 
     private final @Nullable Message response;
-    private final @Nullable EtcdError error;
+    private final @Nullable RequestRejectedException error;
     private final CompletionStage<?> backgroundWork;
 
-    private AppliedResult(@Nullable Message response, @Nullable EtcdError error, CompletionStage<?> backgroundWork) {
+    private AppliedResult(
+            @Nullable Message response, @Nullable RequestRejectedException error, CompletionStage<?> backgroundWork) {
         this.response = response;
         this.error = error;
         this.backgroundWork = backgroundWork;
@@ -32,6 +33,10 @@ public final class AppliedResult {
     }
 
     static AppliedResult rejected(EtcdError error) {
+        return rejected(new RequestRejectedException(error));
+    }
+
+    static AppliedResult rejected(RequestRejectedException error) {
         return new AppliedResult(null, error, NO_WORK);
     }
 
@@ -42,7 +47,7 @@ public final class AppliedResult {
      */
     public <T extends Message> T response(Class<T> type) {
         if (error != null) {
-            throw new RequestRejectedException(error);
+            throw error;
         }
         return type.cast(Objects.requireNonNull(response));
     }
@@ -50,6 +55,11 @@ public final class AppliedResult {
     /** Returns the encoded size of the response, which is close to its size in memory. */
     int sizeBytes() {
         return response == null ? 0 : response.getSerializedSize();
+    }
+
+    /** Whether the command was rejected because its credentials were missing or outdated. */
+    public boolean needsNewCredentials() {
+        return error != null && error.error().wantsNewToken();
     }
 
     public boolean isRejected() {

@@ -3,8 +3,10 @@ package dev.pharos.kvstore.apply;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
+import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowReader;
@@ -18,10 +20,13 @@ import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
+import dev.pharos.wire.proto.authpb.Role;
+import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -98,6 +103,31 @@ public final class AppliedStateReader {
                 removed,
                 version == null ? "" : new String(version, UTF_8),
                 downgrade == null ? DowngradeTarget.NONE : DowngradeTarget.fromJson(new String(downgrade, UTF_8)));
+    }
+
+    public AuthState auth() {
+        byte[] enabled = rowReader.get(ColumnFamily.AUTH, AppliedStateWriter.AUTH_ENABLED);
+        byte[] revision = rowReader.get(ColumnFamily.AUTH, AppliedStateWriter.AUTH_REVISION);
+        return new AuthState(
+                Arrays.equals(enabled, new byte[] {1}),
+                Math.max(
+                        AuthState.FIRST_REVISION,
+                        revision == null ? 0 : ByteBuffer.wrap(revision).getLong()),
+                byName(ColumnFamily.AUTH_USERS, User.parser()),
+                byName(ColumnFamily.AUTH_ROLES, Role.parser()));
+    }
+
+    private <T> Map<String, T> byName(ColumnFamily family, Parser<T> parser) {
+        Map<String, T> rows = new HashMap<>();
+        forEach(family, (name, row) -> {
+            try {
+                rows.put(new String(name, UTF_8), parser.parseFrom(row));
+            } catch (InvalidProtocolBufferException damaged) {
+                throw new IllegalStateException(
+                        "the store is damaged: a row of " + family.storedName() + " can't be parsed", damaged);
+            }
+        });
+        return rows;
     }
 
     private void forEach(ColumnFamily family, BiConsumer<byte[], byte[]> visitor) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.AlarmPersistence;
+import dev.pharos.kvstore.auth.AuthStore.AuthPersistence;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.backend.ColumnFamily;
@@ -17,19 +18,24 @@ import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoWriter;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
+import dev.pharos.wire.proto.authpb.Role;
+import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import java.nio.ByteBuffer;
 
 /**
- * Writes the state besides the keys: applied index and term, membership, leases, alarms and cluster. The rows are those
- * of etcd's database, so backups copy them unchanged. Owned by the apply thread; all rows become durable with the next
- * batch of the store.
+ * Writes the state besides the keys: applied index and term, membership, leases, alarms, cluster, users and roles. The
+ * rows are those of etcd's database, so backups copy them unchanged. Owned by the apply thread; all rows become durable
+ * with the next batch of the store.
  */
-public final class AppliedStateWriter implements AlarmPersistence, ClusterPersistence, LeasePersistence {
+public final class AppliedStateWriter
+        implements AlarmPersistence, AuthPersistence, ClusterPersistence, LeasePersistence {
     static final byte[] APPLIED_INDEX = "consistent_index".getBytes(UTF_8);
     static final byte[] APPLIED_TERM = "term".getBytes(UTF_8);
     static final byte[] MEMBERSHIP = "membership".getBytes(UTF_8);
     static final byte[] CLUSTER_VERSION = "clusterVersion".getBytes(UTF_8);
+    static final byte[] AUTH_ENABLED = "authEnabled".getBytes(UTF_8);
+    static final byte[] AUTH_REVISION = "authRevision".getBytes(UTF_8);
     static final byte[] DOWNGRADE = "downgrade".getBytes(UTF_8);
     private static final byte[] REMOVED = "removed".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
@@ -130,6 +136,36 @@ public final class AppliedStateWriter implements AlarmPersistence, ClusterPersis
     @Override
     public void saveDowngrade(DowngradeTarget downgrade) {
         store.stage(ColumnFamily.CLUSTER, DOWNGRADE, downgrade.toJson().getBytes(UTF_8));
+    }
+
+    @Override
+    public void saveAuthEnabled(boolean isEnabled) {
+        store.stage(ColumnFamily.AUTH, AUTH_ENABLED, new byte[] {(byte) (isEnabled ? 1 : 0)});
+    }
+
+    @Override
+    public void saveAuthRevision(long revision) {
+        store.stage(ColumnFamily.AUTH, AUTH_REVISION, bigEndian(revision));
+    }
+
+    @Override
+    public void saveUser(User user) {
+        store.stage(ColumnFamily.AUTH_USERS, user.getName().toByteArray(), user.toByteArray());
+    }
+
+    @Override
+    public void deleteUser(User user) {
+        store.stageRemoval(ColumnFamily.AUTH_USERS, user.getName().toByteArray());
+    }
+
+    @Override
+    public void saveRole(Role role) {
+        store.stage(ColumnFamily.AUTH_ROLES, role.getName().toByteArray(), role.toByteArray());
+    }
+
+    @Override
+    public void deleteRole(Role role) {
+        store.stageRemoval(ColumnFamily.AUTH_ROLES, role.getName().toByteArray());
     }
 
     private static byte[] bigEndian(long number) {

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.apply;
 
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import java.util.function.BiConsumer;
 
 /** Receives what was applied and how long it took, for metrics. Called on the apply thread; must not block. */
 public interface ApplyListener {
@@ -14,6 +15,28 @@ public interface ApplyListener {
         @Override
         public void flushed(long nanos) {}
     };
+
+    /** Returns a listener that also passes each applied command to an observer. */
+    default ApplyListener andThen(BiConsumer<InternalRaftRequest, AppliedResult> observer) {
+        ApplyListener first = this;
+        return new ApplyListener() {
+            @Override
+            public void applied(InternalRaftRequest request, AppliedResult appliedResult, long nanos) {
+                first.applied(request, appliedResult, nanos);
+                observer.accept(request, appliedResult);
+            }
+
+            @Override
+            public void batchWritten(long nanos) {
+                first.batchWritten(nanos);
+            }
+
+            @Override
+            public void flushed(long nanos) {
+                first.flushed(nanos);
+            }
+        };
+    }
 
     /** A command was applied. */
     void applied(InternalRaftRequest request, AppliedResult appliedResult, long nanos);

@@ -7,6 +7,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.mvcc.WriteTxn;
 import dev.pharos.kvstore.validation.TxnValidator;
+import dev.pharos.raft.model.EntryId;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
@@ -22,6 +23,7 @@ final class CommandExecutor {
     private final AlarmStore alarms;
     private final LeaseCommands leaseCommands;
     private final ClusterCommands clusterCommands;
+    private final AuthCommands authCommands;
     private final ResponseHeaderFactory headerFactory;
 
     CommandExecutor(ReplicatedState parts) {
@@ -30,17 +32,19 @@ final class CommandExecutor {
         this.alarms = parts.alarms();
         this.headerFactory = parts.headerFactory();
         this.leaseCommands = new LeaseCommands(parts.leases(), parts.persistence());
+        this.authCommands = new AuthCommands(parts.auth(), parts.leases());
         this.clusterCommands = new ClusterCommands(parts.cluster(), parts.alarms());
     }
 
     /** @param awaited whether a caller waits for the response; otherwise nothing is read for it */
-    AppliedResult execute(InternalRaftRequest request, long term, boolean awaited) {
+    AppliedResult execute(InternalRaftRequest request, EntryId entry, boolean awaited) {
         WriteTxn txn = store.begin();
         try {
             checkAlarms(request);
-            return dispatch(request, new CommandContext(txn, term, headerFactory, awaited));
+            authCommands.authorize(request);
+            return dispatch(request, new CommandContext(txn, entry, headerFactory, awaited));
         } catch (RequestRejectedException rejected) {
-            return AppliedResult.rejected(rejected.error());
+            return AppliedResult.rejected(rejected);
         } finally {
             txn.end();
         }
@@ -101,6 +105,7 @@ final class CommandExecutor {
         return leaseCommands
                 .execute(request, command)
                 .or(() -> clusterCommands.execute(request, command))
+                .or(() -> authCommands.execute(request, command))
                 .orElseGet(() -> AppliedResult.of(EmptyResponse.getDefaultInstance()));
     }
 

@@ -121,7 +121,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
             long startNanos = System.nanoTime();
             long requestId = requestId(request);
             boolean awaited = results.isAwaited(requestId);
-            AppliedResult appliedResult = state.executor().execute(request, entry.term(), awaited);
+            AppliedResult appliedResult = state.executor().execute(request, entry.id(), awaited);
             listeners.applies().applied(request, appliedResult, System.nanoTime() - startNanos);
             if (awaited) {
                 answers.add(new PendingResult(requestId, appliedResult));

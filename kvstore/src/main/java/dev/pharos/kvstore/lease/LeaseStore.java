@@ -178,13 +178,16 @@ public final class LeaseStore {
 
     /** Returns the attached keys, sorted; empty if there is no such lease. */
     public List<Bytes> keysOf(long id) {
-        List<Bytes> attached;
-        synchronized (lock) {
-            int slot = leases.find(id);
-            attached = slot == LeaseTable.NONE ? new ArrayList<>() : keys.keysOf(slot);
-        }
+        List<Bytes> attached = unsortedKeysOf(id);
         attached.sort(Comparator.naturalOrder());
         return attached;
+    }
+
+    public List<Bytes> unsortedKeysOf(long id) {
+        synchronized (lock) {
+            int slot = leases.find(id);
+            return slot == LeaseTable.NONE ? new ArrayList<>() : keys.keysOf(slot);
+        }
     }
 
     public boolean exists(long id) {

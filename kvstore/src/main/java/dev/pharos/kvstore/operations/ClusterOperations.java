@@ -102,10 +102,10 @@ public final class ClusterOperations {
     }
 
     /** Promotes a learner. Only the leader knows how much of the log the learner has, so the leader decides. */
-    public CompletionStage<MemberPromoteResponse> promote(long id) {
+    public CompletionStage<MemberPromoteResponse> promote(long id, String token) {
         requireMember(id);
         return leader.call(new LeaderCall<>(
-                        () -> promoteAsLeader(id), there -> leader.client().promote(there, id)))
+                        () -> promoteAsLeader(id), there -> leader.client().promote(there, id, token)))
                 .thenApply(done -> MemberPromoteResponse.newBuilder()
                         .setHeader(header())
                         .addAllMembers(members())

@@ -5,6 +5,7 @@ import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.RangeResponseMapper;
 import dev.pharos.kvstore.apply.RangeSource;
 import dev.pharos.kvstore.apply.ReadOnlyTxn;
+import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
@@ -54,6 +55,7 @@ public final class KvOperations {
     private final int maxTxnOperations;
     private final ResponseMemoryBudget answers;
     private final Executor worker;
+    private final Caller caller;
 
     /**
      * The limits of requests.
@@ -65,11 +67,21 @@ public final class KvOperations {
 
     /** @param worker runs reads that would block an event loop for too long */
     public KvOperations(MemberContext member, QuotaEnforcer quota, KvLimits limits, Executor worker) {
+        this(member, quota, limits, worker, Caller.ANONYMOUS);
+    }
+
+    private KvOperations(MemberContext member, QuotaEnforcer quota, KvLimits limits, Executor worker, Caller caller) {
+        this.caller = caller;
         this.member = member;
         this.quota = quota;
         this.maxTxnOperations = limits.maxTxnOperations();
         this.answers = limits.responseMemory();
         this.worker = worker;
+    }
+
+    /** Returns the same operations, with writes that are proposed for this caller. Reads are not authorized here. */
+    public KvOperations onBehalfOf(Caller other) {
+        return new KvOperations(member, quota, new KvLimits(maxTxnOperations, answers), worker, other);
     }
 
     /** The consistency of a read. */
@@ -279,7 +291,7 @@ public final class KvOperations {
     }
 
     private <T extends Message> CompletionStage<T> propose(InternalRaftRequest.Builder request, Class<T> type) {
-        return member.proposer().propose(request).thenApply(appliedResult -> appliedResult.response(type));
+        return member.propose(caller, request, type);
     }
 
     /** Adapts a view for read-only transactions. */

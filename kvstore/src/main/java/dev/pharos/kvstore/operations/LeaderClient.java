@@ -29,7 +29,7 @@ public interface LeaderClient {
         }
 
         @Override
-        public CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner) {
+        public CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner, String token) {
             return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
         }
     };
@@ -38,5 +38,10 @@ public interface LeaderClient {
 
     CompletionStage<LeaseTimeToLiveResponse> timeToLive(ClusterMember leader, LeaseTimeToLiveRequest request);
 
-    CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner);
+    /**
+     * Promotes a learner.
+     *
+     * @param token the client's auth token, which a leader of etcd checks again; may be empty
+     */
+    CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner, String token);
 }

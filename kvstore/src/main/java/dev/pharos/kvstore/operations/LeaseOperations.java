@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseRenewals;
 import dev.pharos.kvstore.lease.LeaseStore;
@@ -52,10 +53,9 @@ public final class LeaseOperations {
                 .thenApply(appliedResult -> appliedResult.response(LeaseGrantResponse.class));
     }
 
-    public CompletionStage<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
-        return member.proposer()
-                .propose(InternalRaftRequest.newBuilder().setLeaseRevoke(request))
-                .thenApply(appliedResult -> appliedResult.response(LeaseRevokeResponse.class));
+    public CompletionStage<LeaseRevokeResponse> revoke(Caller caller, LeaseRevokeRequest request) {
+        return member.propose(
+                caller, InternalRaftRequest.newBuilder().setLeaseRevoke(request), LeaseRevokeResponse.class);
     }
 
     /**

@@ -1,13 +1,19 @@
 package dev.pharos.kvstore.operations;
 
+import com.google.protobuf.Message;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.ReplicatedState;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Authorizer;
+import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.node.RaftNode;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +40,22 @@ public record MemberContext(
 
     public MvccStore store() {
         return applied().store();
+    }
+
+    public AuthState auth() {
+        return applied().auth().state();
+    }
+
+    /** Returns an authorizer for one request, with the permissions that this member has applied. */
+    public Authorizer authorizer(Caller caller) {
+        return new Authorizer(auth(), applied().leases(), caller);
+    }
+
+    /** Proposes a command of a caller, whose permissions are checked when it is applied. */
+    public <T extends Message> CompletionStage<T> propose(
+            Caller caller, InternalRaftRequest.Builder request, Class<T> responseType) {
+        return proposer.proposeAs(() -> caller.identify(auth()), request)
+                .thenApply(result -> result.response(responseType));
     }
 
     public RaftStatus status() {

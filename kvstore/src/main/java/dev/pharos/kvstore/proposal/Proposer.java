@@ -2,6 +2,7 @@ package dev.pharos.kvstore.proposal;
 
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.CommandKind;
+import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.error.LeaderLostException;
@@ -16,6 +17,7 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestHeader;
 import dev.pharos.wire.retry.ExponentialBackoff;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +37,7 @@ import java.util.function.Supplier;
  * unknown outcome is never retried.
  */
 public final class Proposer {
+    private static final int MAX_AUTH_RETRIES = 5;
     private static final Duration INITIAL_DELAY = Duration.ofMillis(5);
     private static final Duration MAX_DELAY = Duration.ofMillis(100);
 
@@ -92,20 +95,73 @@ public final class Proposer {
         this.timer = timer;
     }
 
+    /** Proposes a command without a user. */
     public CompletableFuture<AppliedResult> propose(InternalRaftRequest.Builder request) {
-        return propose(request, ANY_TERM);
+        return proposeAs(() -> AuthInfo.ANONYMOUS, request);
     }
 
-    /** Proposes a command that only the leader of this term may propose. It isn't retried in another term. */
-    public CompletableFuture<AppliedResult> proposeInTerm(long term, InternalRaftRequest.Builder request) {
-        return propose(request, term);
-    }
-
-    private CompletableFuture<AppliedResult> propose(InternalRaftRequest.Builder request, long term) {
+    /**
+     * Proposes a command for a user. If another entry changes the auth revision first, the command is rejected without
+     * effect. It is then proposed again, provided that the caller's credentials are valid at the new revision.
+     */
+    public CompletableFuture<AppliedResult> proposeAs(Supplier<AuthInfo> caller, InternalRaftRequest.Builder request) {
+        AuthInfo user = caller.get();
         long id = ids.nextId();
-        byte[] bytes =
-                request.setHeader(RequestHeader.newBuilder().setID(id)).build().toByteArray();
-        return propose(id, bytes, CommandKind.of(request), term);
+        return new UserCommand(caller, user, CommandKind.of(request), encode(request, id, user)).submit(id);
+    }
+
+    /**
+     * Proposes a command of the member itself that only the leader of this term may propose. It isn't retried in
+     * another term.
+     */
+    public CompletableFuture<AppliedResult> proposeInTerm(long term, InternalRaftRequest.Builder request) {
+        long id = ids.nextId();
+        return propose(id, encode(request, id, AuthInfo.SYSTEM), CommandKind.of(request), term);
+    }
+
+    private static byte[] encode(InternalRaftRequest.Builder request, long id, AuthInfo user) {
+        return request.setHeader(RequestHeader.newBuilder()
+                        .setID(id)
+                        .setUsername(user.user())
+                        .setAuthRevision(user.revision()))
+                .build()
+                .toByteArray();
+    }
+
+    /** The command of a user. Keeps only its bytes, which the budget counts. One thread at a time. */
+    private final class UserCommand {
+        private final Supplier<AuthInfo> caller;
+        private final CommandKind kind;
+        private AuthInfo user;
+        private byte[] bytes;
+        private int retries;
+
+        UserCommand(Supplier<AuthInfo> caller, AuthInfo user, CommandKind kind, byte[] bytes) {
+            this.caller = caller;
+            this.user = user;
+            this.kind = kind;
+            this.bytes = bytes;
+        }
+
+        CompletableFuture<AppliedResult> submit(long id) {
+            return propose(id, bytes, kind, ANY_TERM).thenCompose(this::retryIfOutdated);
+        }
+
+        private CompletableFuture<AppliedResult> retryIfOutdated(AppliedResult result) {
+            AuthInfo current = result.needsNewCredentials() ? caller.get() : user;
+            if (current.revision() <= user.revision() || retries++ == MAX_AUTH_RETRIES) {
+                return CompletableFuture.completedFuture(result);
+            }
+            user = current;
+            long id = ids.nextId();
+            // In protobuf, the fields of a later header replace those of an earlier one.
+            byte[] header = encode(InternalRaftRequest.newBuilder(), id, user);
+            bytes = ByteBuffer.allocate(bytes.length + header.length)
+                    .put(bytes)
+                    .put(header)
+                    .array();
+            return submit(id);
+        }
     }
 
     /**

@@ -60,6 +60,23 @@ public final class KeyRangeSet {
         return range != null && key.compareTo(range.getValue()) < 0;
     }
 
+    /** Returns whether the set contains every key of a range. An empty range counts as its first key, as in etcd. */
+    public boolean covers(KeyRange range) {
+        if (range.isSingle() || range.isEmpty()) {
+            return contains(range.key());
+        }
+        Map.Entry<Bytes, Bytes> first = ranges.floorEntry(range.key());
+        Bytes coveredUntil = first == null ? range.key() : max(range.key(), first.getValue());
+        return (openFrom != null && openFrom.compareTo(coveredUntil) <= 0)
+                || (!range.isOpenEnded() && range.rangeEnd().compareTo(coveredUntil) <= 0);
+    }
+
+    public boolean coversAll(KeyRangeSet other) {
+        return (other.openFrom == null || covers(KeyRange.fromKey(other.openFrom)))
+                && other.ranges.entrySet().stream()
+                        .allMatch(range -> covers(KeyRange.from(range.getKey(), range.getValue())));
+    }
+
     /** Returns whether the set contains one of the keys. The time depends on the smaller of the two sets. */
     boolean containsAny(NavigableSet<Bytes> keys) {
         if (keys.size() < ranges.size()) {

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
+import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendCursor;
 import dev.pharos.kvstore.backend.BackendOptions;
@@ -91,6 +92,7 @@ final class MachineUnderTest implements AutoCloseable {
                 rows,
                 new AlarmStore(stored.alarms(), rows),
                 new ClusterStateStore(stored.cluster(), rows),
+                new AuthStore(stored.auth(), rows),
                 new ResponseHeaderFactory(CLUSTER, MEMBER));
         machine = new KvStateMachine(parts, rows, stored.applied(), new Listeners(commits::add, terms::add));
     }

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.apply.KvStateMachine;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
+import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.cluster.ClusterMember;
@@ -65,6 +66,7 @@ final class SingleMemberCluster implements AutoCloseable {
                 rows,
                 new AlarmStore(stored.alarms(), rows),
                 new ClusterStateStore(stored.cluster(), rows),
+                new AuthStore(stored.auth(), rows),
                 new ResponseHeaderFactory(1, ID));
         KvStateMachine machine =
                 new KvStateMachine(parts, rows, stored.applied(), new Listeners(batch -> {}, term -> {}));

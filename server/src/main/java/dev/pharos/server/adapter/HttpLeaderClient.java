@@ -50,9 +50,9 @@ public final class HttpLeaderClient implements LeaderClient {
     }
 
     @Override
-    public CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner) {
+    public CompletionStage<List<ClusterMember>> promote(ClusterMember leader, long learner, String token) {
         return handleRejection(
-                client.promote(leader, learner),
+                client.promote(leader, learner, token),
                 rejection -> CompletableFuture.failedFuture(toPromotionError(rejection)));
     }
 

@@ -1,8 +1,14 @@
 package dev.pharos.server.adapter;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Authorizer;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
@@ -27,26 +33,54 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** Calls this member's operations directly, for the lock and election services in the same process. Thread-safe. */
+/**
+ * Calls this member's operations directly, for the lock and election services in the same process. Reads and events are
+ * authorized when their result is there, writes when they are applied. Thread-safe.
+ */
 public final class InProcessKvClient implements LocalKvClient {
     private final KvOperations kv;
     private final LeaseOperations leases;
     private final WatchHub hub;
+    private final Caller caller;
 
-    public InProcessKvClient(KvOperations kv, LeaseOperations leases, WatchHub hub) {
-        this.kv = kv;
+    /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
+    public InProcessKvClient(KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials) {
+        this.caller = fixUser(credentials, kv.member().auth());
+        this.kv = kv.onBehalfOf(caller);
         this.leases = leases;
         this.hub = hub;
     }
 
+    private static Caller fixUser(Caller credentials, AuthState state) {
+        try {
+            String user = credentials.identify(state).user();
+            return user.isEmpty() ? credentials : Caller.named(user);
+        } catch (RequestRejectedException expired) {
+            // The first operation reports it.
+            return credentials;
+        }
+    }
+
+    private Authorizer authorizer() {
+        return kv.member().authorizer(caller);
+    }
+
     @Override
     public CompletionStage<TxnResponse> txn(TxnRequest request) {
-        return runAsync(() -> kv.txn(request));
+        return runAsync(() -> kv.txn(request)).thenApply(response -> {
+            if (TxnValidator.isReadOnly(request)) {
+                authorizer().checkTxn(request);
+            }
+            return response;
+        });
     }
 
     @Override
     public CompletionStage<RangeResponse> range(RangeRequest request) {
-        return runAsync(() -> kv.range(request));
+        return runAsync(() -> kv.range(request)).thenApply(response -> {
+            authorizer().checkRange(request);
+            return response;
+        });
     }
 
     @Override
@@ -71,7 +105,8 @@ public final class InProcessKvClient implements LocalKvClient {
 
     @Override
     public OpenWatch watch(KeyRange range, long startRevision, Watcher watcher) {
-        WatchEventForwarder forwarder = new WatchEventForwarder(watcher);
+        WatchEventForwarder forwarder =
+                new WatchEventForwarder(watcher, () -> authorizer().require(Access.READ, range));
         WatchStreamHandle stream = hub.openStream(forwarder, WatchStreamOptions.defaults());
         stream.create(new WatchSpec(0, range, startRevision, Set.of()));
         return () -> {
@@ -85,9 +120,11 @@ public final class InProcessKvClient implements LocalKvClient {
         private static final ResponseOrigin NO_ORIGIN = new ResponseOrigin(0, 0, 0);
 
         private final Watcher watcher;
+        private final Runnable authorize;
         private final AtomicBoolean canceled = new AtomicBoolean();
 
-        WatchEventForwarder(Watcher watcher) {
+        WatchEventForwarder(Watcher watcher, Runnable authorize) {
+            this.authorize = authorize;
             this.watcher = watcher;
         }
 
@@ -98,6 +135,12 @@ public final class InProcessKvClient implements LocalKvClient {
 
         @Override
         public void send(WatchMessage message) {
+            try {
+                authorize.run();
+            } catch (RequestRejectedException refusal) {
+                onEnd(refusal.error());
+                return;
+            }
             if (message.isCanceled()) {
                 end(message.compactRevision(), message.cancelReason());
             } else if (!message.events().elements().isEmpty() && !canceled.get()) {

@@ -82,6 +82,9 @@ final class SecurityFlags {
                         flag("tls-max-version", TEXT, "", "Highest TLS version: TLS1.2 or TLS1.3."),
                         flag("auth-token", TEXT, "simple", "simple, or jwt with its options."),
                         flag("bcrypt-cost", UINT, "10", "Cost of hashing a password, 4 to 31."),
-                        flag("auth-token-ttl", UINT, "300", "Seconds until an unused simple token expires.")));
+                        flag("auth-token-ttl", UINT, "300", "Seconds until an unused simple token expires."),
+                        flag("audit-log", TEXT, "", "File that records who made which call."),
+                        flag("audit-log-max-size", UINT, "100", "Megabytes at which it is rotated; 0 for never."),
+                        flag("audit-log-max-backups", UINT, "10", "Rotated audit logs to keep; 0 for all.")));
     }
 }

@@ -1,11 +1,14 @@
 package dev.pharos.server.config;
 
+import dev.pharos.server.logging.LogRotation;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Options of TLS and authentication. */
-public record SecurityOptions(TlsFiles client, TlsFiles peer, TlsPolicy policy, AuthOptions auth) {
+/** Options of TLS, authentication and the audit log. */
+public record SecurityOptions(
+        TlsFiles client, TlsFiles peer, TlsPolicy policy, AuthOptions auth, Optional<AuditOptions> audit) {
     /**
      * The certificate files for connections with clients, or with peers.
      *
@@ -70,6 +73,9 @@ public record SecurityOptions(TlsFiles client, TlsFiles peer, TlsPolicy policy, 
             cipherSuites = List.copyOf(cipherSuites);
         }
     }
+
+    /** The file of the audit log, and its rotation. */
+    public record AuditOptions(Path file, LogRotation rotation) {}
 
     /** How users authenticate. */
     public record AuthOptions(TokenOptions token, int bcryptCost, Duration simpleTokenTtl) {}

@@ -6,6 +6,10 @@ public final class SecuritySetupException extends ServerStartException {
 
     /** @param subject what was being set up, such as {@code TLS for clients} */
     public SecuritySetupException(String subject, Exception cause) {
-        super(subject + " can't be set up: " + cause.getMessage(), cause);
+        this(subject, String.valueOf(cause.getMessage()), cause);
+    }
+
+    public SecuritySetupException(String subject, String reason, Exception cause) {
+        super(subject + " can't be set up: " + reason, cause);
     }
 }

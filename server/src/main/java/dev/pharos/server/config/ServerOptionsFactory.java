@@ -10,6 +10,7 @@ import dev.pharos.server.config.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.config.ServiceOptions.RequestLimits;
 import dev.pharos.server.config.ServiceOptions.SocketOptions;
 import dev.pharos.server.logging.LogField;
+import dev.pharos.server.logging.LogRotation;
 import dev.pharos.wire.text.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,7 +218,14 @@ final class ServerOptionsFactory {
                         values.nonEmpty("tls-min-version").orElse("TLS1.2"),
                         values.nonEmpty("tls-max-version"),
                         values.intValue("self-signed-cert-validity")),
-                auth());
+                auth(),
+                values.nonEmpty("audit-log").map(this::audit));
+    }
+
+    private SecurityOptions.AuditOptions audit(String file) {
+        int megabytes = positive(values.intValue("audit-log-max-size"), Integer.MAX_VALUE);
+        return new SecurityOptions.AuditOptions(
+                Path.of(file), new LogRotation(megabytes, 0, values.intValue("audit-log-max-backups"), false));
     }
 
     private TlsFiles tls(String prefix, String dialPrefix, TlsCallers callers) {

@@ -1,6 +1,7 @@
 package dev.pharos.server.coordination;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -11,17 +12,17 @@ import java.util.concurrent.ExecutionException;
  * Maps failures to the gRPC errors of the lock and election services. In etcd these services call the store through a
  * client, so its errors keep their message but get the code {@code UNKNOWN} (rule 11.3).
  */
-final class CoordinationErrorMapper {
+public final class CoordinationErrorMapper {
     private CoordinationErrorMapper() {}
 
-    static StatusRuntimeException toGrpcException(Throwable failure) {
+    public static StatusRuntimeException toGrpcException(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
                 && cause.getCause() != null) {
             cause = cause.getCause();
         }
         if (cause instanceof RequestRejectedException rejectedException) {
-            return withCode(rejectedException.error().toStatus()).asRuntimeException();
+            return ErrorExplanation.attach(withCode(rejectedException.error().toStatus()), rejectedException.advice());
         }
         Status status = Status.fromThrowable(cause);
         if (status.getDescription() == null && cause.getMessage() != null) {

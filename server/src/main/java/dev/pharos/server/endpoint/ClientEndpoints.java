@@ -31,6 +31,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 
 /**
  * The listeners for clients and what each of them serves: gRPC, the JSON gateway, health checks and metrics. They close
@@ -66,7 +68,8 @@ public final class ClientEndpoints {
     }
 
     /** The HTTP content for clients: health checks and metrics, and the memory limit for JSON responses. */
-    public record HttpServices(Monitoring monitoring, ResponseMemoryLimiter jsonMemory) {}
+    public record HttpServices(
+            Monitoring monitoring, ResponseMemoryLimiter jsonMemory, Predicate<SSLSession> namesUser) {}
 
     /**
      * Opens all listeners, or none if one fails.
@@ -99,8 +102,8 @@ public final class ClientEndpoints {
         }
         Monitoring monitoring = services.monitoring();
         HttpOptions http = options.service().http();
-        HttpAccessPolicy access =
-                new HttpAccessPolicy(Set.copyOf(http.hostWhitelist()), Set.copyOf(http.corsOrigins()));
+        HttpAccessPolicy access = new HttpAccessPolicy(
+                Set.copyOf(http.hostWhitelist()), Set.copyOf(http.corsOrigins()), services.namesUser());
         Optional<JsonGateway> gateway = http.jsonGateway()
                 ? Optional.of(new JsonGateway(
                         inProcessServer.channel(),

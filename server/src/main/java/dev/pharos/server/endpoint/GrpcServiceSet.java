@@ -4,6 +4,7 @@ import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.backup.Backup;
 import dev.pharos.kvstore.lease.LeaseRenewals;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.AuthOperations;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.ClusterOperations.ReconfigurationMode;
 import dev.pharos.kvstore.operations.DowngradeOperations;
@@ -21,8 +22,10 @@ import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.server.adapter.BackendMaintenance;
 import dev.pharos.server.adapter.InProcessKvClient;
+import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.coordination.ElectionService;
+import dev.pharos.server.coordination.LocalKvClient;
 import dev.pharos.server.coordination.LockService;
 import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.peer.handler.DowngradeRequestHandler;
@@ -48,6 +51,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Creates and holds all gRPC services of a member, and the handlers for requests from peers. */
 public final class GrpcServiceSet implements AutoCloseable {
@@ -102,16 +106,16 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LeaseRequestHandler(leases),
                 new HashKvRequestHandler(clusterId, maintenance),
                 new DowngradeRequestHandler(clusterId, downgrades));
-        InProcessKvClient localClient = new InProcessKvClient(kv, leases, hub);
+        Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(kv, leases, hub, ClientCredentials.current());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
                 new WatchService(hub, () -> responseOrigin(member)).definition(),
                 this.leases.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
-                new AuthService(member).definition(),
-                new LockService(() -> localClient).bindService(),
-                new ElectionService(() -> localClient).bindService(),
+                new AuthService(new AuthOperations(member), context.authenticator()).bindService(),
+                new LockService(localClient).bindService(),
+                new ElectionService(localClient).bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
     }

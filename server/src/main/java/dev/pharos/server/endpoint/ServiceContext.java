@@ -2,6 +2,7 @@ package dev.pharos.server.endpoint;
 
 import dev.pharos.kvstore.operations.LeaderClient;
 import dev.pharos.kvstore.operations.PeerReachability;
+import dev.pharos.server.auth.Authenticator;
 import dev.pharos.server.resources.ComponentOptions;
 import dev.pharos.server.resources.WorkerPools;
 
@@ -10,4 +11,5 @@ public record ServiceContext(
         WorkerPools pools,
         ComponentOptions componentOptions,
         PeerReachability reachability,
-        LeaderClient leaderClient) {}
+        LeaderClient leaderClient,
+        Authenticator authenticator) {}

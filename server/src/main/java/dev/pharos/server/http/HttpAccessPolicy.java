@@ -5,19 +5,26 @@ import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHead;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 
 /**
  * The host whitelist and the allowed CORS origins. {@code *} allows all.
  *
  * @param hosts host names that requests may use; empty allows all
  * @param origins origins whose pages may read responses
+ * @param namesUser whether a client certificate names a user; the gateway refuses such clients, as in etcd
  */
-public record HttpAccessPolicy(Set<String> hosts, Set<String> origins) {
+public record HttpAccessPolicy(Set<String> hosts, Set<String> origins, Predicate<SSLSession> namesUser) {
     private static final String ALL = "*";
 
     public HttpAccessPolicy {
         hosts = Set.copyOf(hosts);
         origins = Set.copyOf(origins);
+    }
+
+    public HttpAccessPolicy(Set<String> hosts, Set<String> origins) {
+        this(hosts, origins, session -> false);
     }
 
     public static HttpAccessPolicy allowAll() {

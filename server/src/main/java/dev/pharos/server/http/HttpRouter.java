@@ -25,6 +25,8 @@ import java.util.concurrent.Executor;
 public final class HttpRouter implements RequestHandler {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final String VARS_TYPE = "application/json; charset=utf-8";
+    private static final String COMMON_NAME_IGNORED =
+            "CommonName of client sending a request against gateway will be ignored and not used as expected";
     private static final String GATEWAY = "/v3/";
     private static final String BETA_GATEWAY = "/v3beta/";
 
@@ -96,11 +98,12 @@ public final class HttpRouter implements RequestHandler {
 
     private ExchangeListener route(HttpServerExchange exchange) {
         String path = exchange.head().path();
-        if (gateway.isPresent() && path.startsWith(GATEWAY)) {
-            return gateway.get().begin(exchange, path);
-        }
-        if (gateway.isPresent() && path.startsWith(BETA_GATEWAY)) {
-            return gateway.get().begin(exchange, GATEWAY + path.substring(BETA_GATEWAY.length()));
+        if (gateway.isPresent() && (path.startsWith(GATEWAY) || path.startsWith(BETA_GATEWAY))) {
+            if (exchange.tlsSession().filter(access.orElseThrow().namesUser()).isPresent()) {
+                exchange.respond(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
+                return ExchangeListener.IGNORING;
+            }
+            return gateway.get().begin(exchange, GATEWAY + path.substring(path.indexOf('/', 1) + 1));
         }
         RequestHandler page = pages.get(path);
         if (page != null) {

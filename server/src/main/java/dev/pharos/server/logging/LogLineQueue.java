@@ -26,18 +26,20 @@ final class LogLineQueue {
         this.maxChars = maxChars;
     }
 
-    void offer(String line) {
+    /** Returns false if the line was dropped. */
+    boolean offer(String line) {
         lock.lock();
         try {
             // A single line may have any length; otherwise a long one could never be written.
             boolean full = lines.size() >= maxLines || (queuedChars + line.length() > maxChars && !lines.isEmpty());
             if (full || closed) {
                 dropped++;
-                return;
+                return false;
             }
             lines.add(line);
             queuedChars += line.length();
             changed.signalAll();
+            return true;
         } finally {
             lock.unlock();
         }

@@ -1,9 +1,13 @@
 package dev.pharos.server.logging;
 
 import java.io.IOException;
+import java.nio.channels.ByteChannel;
+import java.nio.channels.Channels;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +17,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * A log file with rotation by size: a full {@code etcd.log} is renamed to {@code etcd-2006-01-02T15-04-05.000.log}. Old
@@ -24,17 +30,24 @@ final class RotatingFileSink implements LogSink {
     private final Path path;
     private final LogRotation rotation;
     private final Clock clock;
+    private final String permissions;
     private final DateTimeFormatter stamp;
     private StreamSink current;
     private long size;
 
     RotatingFileSink(Path path, LogRotation rotation, Clock clock) throws IOException {
+        this(path, rotation, clock, "rw-rw-rw-");
+    }
+
+    /** @param permissions of new files, before the umask */
+    RotatingFileSink(Path path, LogRotation rotation, Clock clock, String permissions) throws IOException {
+        this.permissions = permissions;
         this.path = path;
         this.rotation = rotation;
         this.clock = clock;
         ZoneId zone = rotation.localTime() ? clock.getZone() : ZoneOffset.UTC;
         this.stamp = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS").withZone(zone);
-        this.current = StreamSink.file(path);
+        this.current = open();
         this.size = Files.size(path);
     }
 
@@ -47,13 +60,21 @@ final class RotatingFileSink implements LogSink {
         size += length;
     }
 
+    private StreamSink open() throws IOException {
+        ByteChannel file = Files.newByteChannel(
+                path,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+        return new StreamSink(Channels.newOutputStream(file), true);
+    }
+
     private void rotate() throws IOException {
         current.close();
         Path backup = path.resolveSibling(stem() + "-" + stamp.format(clock.instant()) + suffix());
-        if (!Files.exists(backup)) {
+        if (Files.exists(path) && !Files.exists(backup)) {
             Files.move(path, backup);
         }
-        current = StreamSink.file(path);
+        current = open();
         size = Files.size(path);
         deleteOld();
     }
@@ -87,7 +108,7 @@ final class RotatingFileSink implements LogSink {
 
     private boolean isBackup(Path sibling) {
         String name = sibling.getFileName().toString();
-        return name.startsWith(stem() + "-") && name.endsWith(suffix());
+        return name.matches(Pattern.quote(stem()) + "-[0-9-]{10}T[0-9.-]{12}" + Pattern.quote(suffix()));
     }
 
     private String stem() {

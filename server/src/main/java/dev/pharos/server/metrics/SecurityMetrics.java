@@ -5,13 +5,16 @@ import dev.pharos.server.metrics.instrument.Gauge;
 import dev.pharos.server.metrics.instrument.LabelledMetric;
 import dev.pharos.server.metrics.instrument.MetricRegistry;
 
-/** Metrics of TLS. etcd has none, so the names are our own. */
+/** Metrics of TLS and the audit log. etcd has none, so the names are our own. */
 public final class SecurityMetrics {
     public final LabelledMetric<Gauge> certificateExpiry;
     public final LabelledMetric<Gauge> reloadFailed;
     public final LabelledMetric<Counter> rejectedConnections;
 
+    public final Counter lostAuditRecords;
+
     SecurityMetrics(MetricRegistry registry) {
+        lostAuditRecords = registry.counter("pharos_audit_records_lost_total", "Audit records that were not written.");
         certificateExpiry = registry.gauges(
                 "pharos_tls_certificate_expiry_timestamp_seconds",
                 "When the first certificate of a file expires, in seconds since 1970.",

@@ -3,6 +3,7 @@ package dev.pharos.server.rpc;
 import dev.pharos.kvstore.cluster.ClusterMember.Kind;
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
@@ -47,6 +48,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> call) {
-        GrpcResponder.send(call, () -> cluster.promote(request.getID()));
+        GrpcResponder.send(
+                call,
+                () -> cluster.promote(
+                        request.getID(), ClientCredentials.current().token()));
     }
 }

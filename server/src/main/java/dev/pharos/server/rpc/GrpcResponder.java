@@ -1,17 +1,15 @@
 package dev.pharos.server.rpc;
 
-import com.google.protobuf.Any;
-import com.google.rpc.LocalizedMessage;
 import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
@@ -80,9 +78,7 @@ final class GrpcResponder {
     static StatusRuntimeException toStatusException(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         if (cause instanceof RequestRejectedException rejectedException) {
-            return rejectedException.advice().isEmpty()
-                    ? rejectedException.error().toException()
-                    : withAdvice(rejectedException);
+            return ErrorExplanation.attach(rejectedException.error().toStatus(), rejectedException.advice());
         }
         if (cause instanceof BackendClosedException) {
             return EtcdError.STOPPED.toException();
@@ -100,18 +96,5 @@ final class GrpcResponder {
         return Status.UNKNOWN
                 .withDescription(String.valueOf(cause.getMessage()))
                 .asRuntimeException();
-    }
-
-    /** Adds the advice to the details of the status, because clients compare the message literally. */
-    private static StatusRuntimeException withAdvice(RequestRejectedException rejectedException) {
-        LocalizedMessage advice = LocalizedMessage.newBuilder()
-                .setLocale("en")
-                .setMessage(rejectedException.advice())
-                .build();
-        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
-                .setCode(rejectedException.error().codeOnWire().value())
-                .setMessage(rejectedException.error().message())
-                .addDetails(Any.pack(advice))
-                .build());
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.server.rpc;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.validation.TxnValidator;
+import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.rpc.message.EncodedMessage;
 import dev.pharos.server.rpc.message.EncodedMessageMarshaller;
 import dev.pharos.wire.error.EtcdError;
@@ -60,22 +61,27 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> call) {
-        GrpcResponder.send(call, () -> kv.put(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(call, () -> ofCaller().put(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
-        GrpcResponder.send(call, () -> kv.deleteRange(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(
+                call, () -> ofCaller().deleteRange(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
-        GrpcResponder.send(call, () -> kv.txn(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(call, () -> ofCaller().txn(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
         GrpcResponder.send(call, () -> kv.compact(request));
+    }
+
+    private KvOperations ofCaller() {
+        return kv.onBehalfOf(ClientCredentials.current());
     }
 
     /** Parses all transactions that {@link TxnValidator} accepts, and rejects deeper ones with the same error. */

@@ -18,13 +18,13 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LeaderRequiredInterceptor implements ServerInterceptor {
     private static final String WATCH = WatchGrpc.getWatchMethod().getFullMethodName();
 
-    private final Set<LeaderRequiredCall<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private final Set<TerminableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return isStream(call.getMethodDescriptor()) && ClientMetadataInterceptor.wantsLeader(headers)
-                ? track(new LeaderRequiredCall<>(call), headers, next)
+                ? track(new TerminableCall<>(call), headers, next)
                 : next.startCall(call, headers);
     }
 
@@ -34,7 +34,7 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
     }
 
     private <Q, A> ServerCall.Listener<Q> track(
-            LeaderRequiredCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            TerminableCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         open.add(call);
         try {
             return new TrackedListener<>(call, next.startCall(call, headers));
@@ -46,14 +46,14 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
 
     /** Ends all tracked streams. Any thread. */
     public void leaderLost() {
-        open.forEach(call -> call.end(EtcdError.NO_LEADER.toStatus()));
+        open.forEach(call -> call.end(EtcdError.NO_LEADER.toStatus(), new Metadata()));
     }
 
     /** Removes a call from the tracked streams when it ends. If it was ended here, the service sees a cancellation. */
     private final class TrackedListener<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final LeaderRequiredCall<Q, ?> call;
+        private final TerminableCall<Q, ?> call;
 
-        TrackedListener(LeaderRequiredCall<Q, ?> call, ServerCall.Listener<Q> service) {
+        TrackedListener(TerminableCall<Q, ?> call, ServerCall.Listener<Q> service) {
             super(service);
             this.call = call;
         }

@@ -1,6 +1,7 @@
 package dev.pharos.server.rpc;
 
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
@@ -34,7 +35,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> call) {
-        GrpcResponder.send(call, () -> leases.revoke(request));
+        GrpcResponder.send(call, () -> leases.revoke(ClientCredentials.current(), request));
     }
 
     @Override

@@ -9,10 +9,12 @@ import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.server.rpc.message.EncodedMessage;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.error.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.io.IOException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,20 +94,27 @@ final class WatchCall implements WatchSink {
         return new RequestListener();
     }
 
-    private final class RequestListener extends ServerCall.Listener<WatchRequest> {
+    private final class RequestListener extends ServerCall.Listener<WatchRequest>
+            implements AuthInterceptor.RefusalListener {
         @Override
         public void onMessage(WatchRequest request) {
-            WatchStreamHandle opened = stream;
-            if (opened == null || ended) {
-                return;
-            }
-            boolean isAccepted = switch (request.getRequestUnionCase()) {
+            submit(opened -> switch (request.getRequestUnionCase()) {
                 case CREATE_REQUEST -> opened.create(WatchSpec.from(request.getCreateRequest()));
                 case CANCEL_REQUEST -> opened.cancel(request.getCancelRequest().getWatchId());
                 case PROGRESS_REQUEST -> opened.requestProgress();
                 case REQUESTUNION_NOT_SET -> readNext();
-            };
-            if (!isAccepted) {
+            });
+        }
+
+        @Override
+        public void onRefused(EtcdError error) {
+            submit(opened -> opened.reject(GoStatusText.of(error.toStatus())));
+        }
+
+        /** @param request returns whether the hub has accepted it */
+        private void submit(Predicate<WatchStreamHandle> request) {
+            WatchStreamHandle opened = stream;
+            if (opened != null && !ended && !request.test(opened)) {
                 onEnd(EtcdError.TOO_MANY_REQUESTS);
                 opened.close();
             }

@@ -18,7 +18,6 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.metrics.RequestMetrics.Times;
 import dev.pharos.server.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.metrics.ServerMetrics;
-import dev.pharos.server.rpc.AuthService;
 import dev.pharos.wire.value.KeyRange;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -127,7 +126,7 @@ public final class MetricsBindings {
     private static void bindServerInfo(ServerMetrics metrics, MemberContext member, ServerOptions options) {
         metrics.serverInfo().version(EtcdVersions.SERVER);
         metrics.serverInfo().memberId(member.memberId());
-        metrics.serverInfo().authRevision.set(AuthService.FIRST_AUTH_REVISION);
+        metrics.serverInfo().authRevision.setSource(() -> member.auth().revision());
         alarms(member.applied().alarms()).forEach(metrics.serverInfo()::alarmRaised);
         metrics.serverInfo()
                 .quotaBackendBytes

@@ -79,7 +79,12 @@ class FlagTableTest {
                 Stream.concat(flags(), deprecatedFlags()).map(row -> row.get(0)).toList();
         assertThat(TABLE.current().keySet())
                 .filteredOn(name -> !etcdFlags.contains(name))
-                .containsExactlyInAnyOrder("port-offset", "max-connections-per-address");
+                .containsExactlyInAnyOrder(
+                        "port-offset",
+                        "max-connections-per-address",
+                        "audit-log",
+                        "audit-log-max-size",
+                        "audit-log-max-backups");
     }
 
     @ParameterizedTest

@@ -102,8 +102,8 @@ class PeerApiTest {
 
     @Test
     void only_a_learner_can_be_promoted() {
-        assertRefused(404, "membership: ID not found", client.promote(self, 99));
-        assertRefused(412, "membership: can only promote a learner member", client.promote(self, self.id()));
+        assertRefused(404, "membership: ID not found", client.promote(self, 99, ""));
+        assertRefused(412, "membership: can only promote a learner member", client.promote(self, self.id(), ""));
     }
 
     @Test

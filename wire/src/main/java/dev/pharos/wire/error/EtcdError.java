@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The errors that etcd's services return. The text identifies an error: clients compare it exactly and take the code
- * from their own table. No error carries status details.
+ * from their own table. Pharos adds an {@link ErrorExplanation} to some.
  */
 public enum EtcdError {
     /** Watches don't return it: for them, an empty key means the lowest key. */

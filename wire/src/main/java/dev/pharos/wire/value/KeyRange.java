@@ -1,6 +1,7 @@
 package dev.pharos.wire.value;
 
 import com.google.protobuf.ByteString;
+import java.util.function.Function;
 
 /**
  * A key range of etcd's API: a single key, or all keys from a first one up to an end. Requests, watches and permissions
@@ -16,6 +17,7 @@ import com.google.protobuf.ByteString;
  */
 public record KeyRange(Bytes key, Bytes rangeEnd) {
     private static final Bytes ZERO = Bytes.fromHex("00");
+    private static final int SHORT_KEY_BYTES = 256;
     private static final KeyRange ALL = new KeyRange(ZERO, ZERO);
 
     public KeyRange {
@@ -117,11 +119,24 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return isSingle() ? key.successor() : rangeEnd;
     }
 
+    /** Like {@link #toString}, but with long keys cut and without quotes, for messages and logs. */
+    public String toShortString() {
+        return format(KeyRange::shorten);
+    }
+
+    private static String shorten(Bytes key) {
+        String quoted = key.slice(0, Math.min(key.length(), SHORT_KEY_BYTES)).toString();
+        return quoted.substring(1, quoted.length() - 1) + (key.length() > SHORT_KEY_BYTES ? "..." : "");
+    }
+
     @Override
     public String toString() {
-        if (isSingle()) {
-            return key.toString();
-        }
-        return "[" + key + ", " + (isOpenEnded() ? "..." : rangeEnd) + ")";
+        return format(Bytes::toString);
+    }
+
+    private String format(Function<Bytes, String> text) {
+        return isSingle()
+                ? text.apply(key)
+                : "[" + text.apply(key) + ", " + (isOpenEnded() ? "..." : text.apply(rangeEnd)) + ")";
     }
 }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
+import java.net.SocketAddress;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -74,6 +75,10 @@ public final class HttpServerExchange {
 
     public RequestHead head() {
         return head;
+    }
+
+    public SocketAddress remoteAddress() {
+        return ctx.channel().remoteAddress();
     }
 
     /** The TLS session of the connection; empty without TLS. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.pharos.server.http.json.InvalidJsonException;
 import dev.pharos.server.http.json.JsonObjectSplitter;
 import dev.pharos.server.http.json.ProtobufJsonReader;
+import dev.pharos.wire.error.ErrorExplanation;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -254,7 +255,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             if (hasSingleRequest()) {
                 response.refuse(status);
             } else {
-                response.close(status);
+                response.close(status, "");
             }
         }
     }
@@ -283,7 +284,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
         if (!closed) {
             closed = true;
             input.clear();
-            response.close(memoryError == null ? status : memoryError);
+            response.close(memoryError == null ? status : memoryError, ErrorExplanation.find(status, trailers));
         }
     }
 }

@@ -30,16 +30,20 @@ final class GatewayJson {
     }
 
     static ByteBuf error(Status status) {
+        return error(status, "");
+    }
+
+    static ByteBuf error(Status status, String explanation) {
         ByteBuf out = buffer();
-        error(status, out);
+        error(status, explanation, out);
         return out;
     }
 
     /** The error that ends a stream, without a line end. */
-    static ByteBuf streamError(Status status) {
+    static ByteBuf streamError(Status status, String explanation) {
         ByteBuf out = buffer();
         ByteBufUtil.writeAscii(out, "{\"error\":");
-        error(status, out);
+        error(status, explanation, out);
         return out.writeByte('}');
     }
 
@@ -48,9 +52,15 @@ final class GatewayJson {
         return description == null ? "" : description;
     }
 
-    private static void error(Status status, ByteBuf out) {
+    private static void error(Status status, String explanation, ByteBuf out) {
         ByteBufUtil.writeAscii(out, "{\"code\":" + status.getCode().value() + ",\"message\":");
         ProtobufJsonWriter.string(text(status), out);
+        if (!explanation.isEmpty()) {
+            ByteBufUtil.writeAscii(out, ",\"details\":[{\"@type\":\"type.googleapis.com/google.rpc.LocalizedMessage\"");
+            ByteBufUtil.writeAscii(out, ",\"locale\":\"en\",\"message\":");
+            ProtobufJsonWriter.string(explanation, out);
+            ByteBufUtil.writeAscii(out, "}]");
+        }
         out.writeByte('}');
     }
 

@@ -15,8 +15,8 @@ interface GatewayResponse {
     /** Ends a call that was never made because its request was invalid. */
     void refuse(Status status);
 
-    /** Ends the call with its status. */
-    void close(Status status);
+    /** Ends the call with its status, and an explanation that may be empty. */
+    void close(Status status, String explanation);
 
     /** Whether another message can be sent without buffering it. */
     boolean isWritable();

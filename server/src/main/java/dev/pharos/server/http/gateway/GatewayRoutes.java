@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Maps the gateway's URL paths to gRPC methods. */
-final class GatewayRoutes {
+public final class GatewayRoutes {
     private static final Map<String, MethodDescriptor<?, ?>> KV_AND_WATCH = Map.of(
             "/v3/kv/range", KVGrpc.getRangeMethod(),
             "/v3/kv/put", KVGrpc.getPutMethod(),
@@ -87,7 +87,7 @@ final class GatewayRoutes {
 
     private GatewayRoutes() {}
 
-    static Optional<MethodDescriptor<Message, Message>> method(String path) {
+    public static Optional<MethodDescriptor<Message, Message>> method(String path) {
         return Optional.ofNullable(ALL.get(path));
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.server.http.gateway;
 
+import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHead;
 import io.grpc.Metadata;
 import java.util.Map;
@@ -15,7 +16,8 @@ final class GrpcMetadataMapper {
 
     private GrpcMetadataMapper() {}
 
-    static Metadata of(RequestHead head) {
+    static Metadata of(HttpServerExchange exchange) {
+        RequestHead head = exchange.head();
         Metadata headers = new Metadata();
         for (Map.Entry<String, String> authorization :
                 head.headersAfter(METADATA_PREFIX).entrySet()) {
@@ -24,6 +26,7 @@ final class GrpcMetadataMapper {
         token(head).ifPresent(token -> put(headers, "authorization", token));
         // Marks the call as coming from the gateway, where client certificates don't count.
         put(headers, "grpcgateway-accept", head.header("Accept").orElse("*/*"));
+        put(headers, JsonGateway.CLIENT_ADDRESS.name(), JsonGateway.addressText(exchange.remoteAddress()));
         return headers;
     }
 

@@ -22,7 +22,7 @@ final class HttpGatewayCall implements ExchangeListener {
         this.call = GatewayCall.open(
                 settings,
                 method,
-                GrpcMetadataMapper.of(exchange.head()),
+                GrpcMetadataMapper.of(exchange),
                 new HttpGatewayResponse(exchange, method),
                 exchange::resumeBody);
     }

@@ -49,12 +49,12 @@ final class HttpGatewayResponse implements GatewayResponse {
     }
 
     @Override
-    public void close(Status status) {
+    public void close(Status status, String explanation) {
         if (stream && status.isOk()) {
             beginStream();
             exchange.endResponse();
         } else if (stream && exchange.hasBegun()) {
-            exchange.write(GatewayJson.streamError(status).writeByte('\n'));
+            exchange.write(GatewayJson.streamError(status, explanation).writeByte('\n'));
             exchange.endResponse();
         } else if (status.isOk() && single != null) {
             CompleteHttpResponse whole =
@@ -64,12 +64,15 @@ final class HttpGatewayResponse implements GatewayResponse {
         } else {
             single = null;
             onSingleSent.run();
-            exchange.respond(callError(status.isOk() ? Status.INTERNAL.withDescription("no response") : status));
+            exchange.respond(
+                    callError(status.isOk() ? Status.INTERNAL.withDescription("no response") : status, explanation));
         }
     }
 
-    private CompleteHttpResponse callError(Status status) {
-        ByteBuf body = stream ? GatewayJson.streamError(status).writeByte('\n') : GatewayJson.error(status);
+    private CompleteHttpResponse callError(Status status, String explanation) {
+        ByteBuf body = stream
+                ? GatewayJson.streamError(status, explanation).writeByte('\n')
+                : GatewayJson.error(status, explanation);
         return callError(status, body);
     }
 

@@ -6,13 +6,22 @@ import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHead;
 import io.grpc.Channel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** etcd's JSON gateway: handles requests under {@code /v3/} by calling gRPC methods over a channel. Thread-safe. */
 public final class JsonGateway {
+    /** Carries the client's address. The gateway always overwrites it; on other calls it must not be trusted. */
+    public static final Metadata.Key<String> CLIENT_ADDRESS =
+            Metadata.Key.of("pharos-client-address", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Status NOT_FOUND = Status.NOT_FOUND.withDescription("Not Found");
     private static final Status WRONG_METHOD = Status.UNIMPLEMENTED.withDescription("Method Not Allowed");
 
@@ -33,6 +42,11 @@ public final class JsonGateway {
         this.maxOperations = maxOperations;
         this.channel = channel;
         this.maxMessageBytes = maxMessageBytes;
+    }
+
+    /** Returns the IP address of a client, or {@code local} if it has none. */
+    public static String addressText(@Nullable SocketAddress remote) {
+        return remote instanceof InetSocketAddress tcp ? NetUtil.toAddressString(tcp.getAddress()) : "local";
     }
 
     /** The paths of all methods. */

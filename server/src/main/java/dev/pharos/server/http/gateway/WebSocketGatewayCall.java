@@ -165,9 +165,9 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
         }
 
         @Override
-        public void close(Status status) {
+        public void close(Status status, String explanation) {
             if (!status.isOk()) {
-                send(stream ? GatewayJson.streamError(status) : GatewayJson.error(status));
+                send(stream ? GatewayJson.streamError(status, explanation) : GatewayJson.error(status, explanation));
             }
             close();
         }

@@ -56,8 +56,7 @@ final class WebsocketUpgrade implements ExchangeListener, ProtocolUpgrade {
 
     @Override
     public void takeOver(ChannelHandlerContext place, FullHttpRequest request, ReceiveBudget budget) {
-        WebSocketGatewayCall call =
-                new WebSocketGatewayCall(settings, method, GrpcMetadataMapper.of(exchange.head()), budget);
+        WebSocketGatewayCall call = new WebSocketGatewayCall(settings, method, GrpcMetadataMapper.of(exchange), budget);
         place.pipeline().addAfter(place.name(), null, call);
         new Handshaker(exchange.head().path(), settings.maxTextBytes(), call).handshake(place.channel(), request);
     }

@@ -98,11 +98,11 @@ public final class PeerClient implements AutoCloseable {
     }
 
     /** Asks the leader to promote a learner to a voting member. */
-    public CompletableFuture<List<ClusterMember>> promote(ClusterMember leader, long learner) {
+    public CompletableFuture<List<ClusterMember>> promote(ClusterMember leader, long learner, String token) {
         String path = "/members/promote/" + Long.toUnsignedString(learner);
         return tryInTurn(
                 leader.peerUrls(),
-                url -> send(request(url + path).POST(BodyPublishers.noBody()))
+                url -> send(request(url + path).header("Authorization", token).POST(BodyPublishers.noBody()))
                         .thenApply(response -> parseJson(response, PeerClient::members)));
     }
 

@@ -22,6 +22,11 @@ public interface EncodedMessage extends Closeable {
         return false;
     }
 
+    /** The revision in the header of a range response, for the audit log; 0 for other messages. */
+    default long revision() {
+        return 0;
+    }
+
     /** Releases what the message is read from. Called whether or not the message was written. */
     @Override
     default void close() {}

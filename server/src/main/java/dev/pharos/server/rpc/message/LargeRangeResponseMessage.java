@@ -41,6 +41,11 @@ public final class LargeRangeResponseMessage implements EncodedMessage.Chunked {
     }
 
     @Override
+    public long revision() {
+        return header.getRevision();
+    }
+
+    @Override
     public long sizeBytes() {
         return size.pairBytes() + RangeResponseMessage.sizeWithoutPairs(header, size.more(), size.count());
     }

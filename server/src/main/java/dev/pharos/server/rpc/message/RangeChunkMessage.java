@@ -34,6 +34,11 @@ public final class RangeChunkMessage implements EncodedMessage {
     }
 
     @Override
+    public long revision() {
+        return header == null ? 0 : header.getRevision();
+    }
+
+    @Override
     public long sizeBytes() {
         long size = header == null ? 0 : RangeResponseMessage.sizeWithoutPairs(header, more, count);
         for (Bytes pair : pairs) {

@@ -40,6 +40,11 @@ public final class RangeResponseMessage implements EncodedMessage.Chunked {
     }
 
     @Override
+    public long revision() {
+        return header.getRevision();
+    }
+
+    @Override
     public long sizeBytes() {
         return sizeBytes;
     }

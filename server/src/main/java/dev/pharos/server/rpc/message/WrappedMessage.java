@@ -7,6 +7,11 @@ import java.io.IOException;
 /** A message with one field, which contains another message; the form of a streamed range's chunks. */
 public record WrappedMessage(int field, EncodedMessage inner) implements EncodedMessage {
     @Override
+    public long revision() {
+        return inner.revision();
+    }
+
+    @Override
     public long sizeBytes() {
         long size = inner.sizeBytes();
         return CodedOutputStream.computeTagSize(field) + CodedOutputStream.computeUInt64SizeNoTag(size) + size;

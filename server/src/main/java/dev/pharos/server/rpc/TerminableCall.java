@@ -1,23 +1,24 @@
 package dev.pharos.server.rpc;
 
+import dev.pharos.server.rpc.message.EncodedMessage;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /**
- * A server call that can be ended from outside its service, when there is no leader. Whatever the service sends
- * afterwards is dropped, as after a cancellation by the client. The lock separates the end from a response that is
- * being sent.
+ * A server call that can be ended from outside its service, for example when there is no leader. Whatever the service
+ * sends afterwards is dropped, as after a cancellation by the client. The lock separates the end from a response that
+ * is being sent.
  */
-final class LeaderRequiredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+class TerminableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private boolean ended;
 
-    LeaderRequiredCall(ServerCall<Q, A> call) {
+    TerminableCall(ServerCall<Q, A> call) {
         super(call);
     }
 
-    void end(Status status) {
+    void end(Status status, Metadata trailers) {
         synchronized (this) {
             if (ended) {
                 return;
@@ -25,7 +26,7 @@ final class LeaderRequiredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             ended = true;
         }
         try {
-            delegate().close(status, new Metadata());
+            delegate().close(status, trailers);
         } catch (IllegalStateException alreadyClosed) {
             // The service or gRPC itself has closed the call first.
             return;
@@ -47,6 +48,8 @@ final class LeaderRequiredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     public synchronized void sendMessage(A message) {
         if (!ended) {
             super.sendMessage(message);
+        } else if (message instanceof EncodedMessage unsent) {
+            unsent.close();
         }
     }
 

@@ -1,0 +1,91 @@
+package dev.pharos.kvstore.auth;
+
+import dev.pharos.kvstore.validation.KeyRangeSet;
+import dev.pharos.wire.proto.authpb.Permission;
+import dev.pharos.wire.proto.authpb.Role;
+import dev.pharos.wire.value.KeyRange;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** The keys that one user may read and write: the permissions of all its roles, merged. Immutable. */
+public final class UserPermissions {
+    /** Explanations travel in gRPC's trailers, which clients limit to 8 KB. */
+    private static final int MAX_GRANTS_CHARS = 600;
+
+    private static final int MAX_NAME_CHARS = 150;
+
+    private final String user;
+    private final List<Role> roles;
+    private final boolean isRoot;
+    private final KeyRangeSet readable;
+    private final KeyRangeSet writable;
+
+    public UserPermissions(String user, List<Role> roles) {
+        this.user = user;
+        this.roles = List.copyOf(roles);
+        this.isRoot =
+                roles.stream().anyMatch(role -> role.getName().toStringUtf8().equals(AuthState.ROOT));
+        this.readable = merge(Access.READ);
+        this.writable = merge(Access.WRITE);
+    }
+
+    private KeyRangeSet merge(Access access) {
+        KeyRangeSet keys = new KeyRangeSet();
+        if (isRoot) {
+            keys.add(KeyRange.all());
+        }
+        roles.stream()
+                .flatMap(role -> role.getKeyPermissionList().stream())
+                .filter(access::isGrantedBy)
+                .forEach(permission -> keys.add(rangeOf(permission)));
+        return keys;
+    }
+
+    static KeyRange rangeOf(Permission permission) {
+        return KeyRange.from(permission.getKey(), permission.getRangeEnd());
+    }
+
+    public boolean isRoot() {
+        return isRoot;
+    }
+
+    public boolean allows(Access access, KeyRange range) {
+        return isRoot || (access == Access.READ ? readable : writable).covers(range);
+    }
+
+    /** Whether this user may read every key that the other one may. */
+    public boolean readsAllOf(UserPermissions other) {
+        return readable.coversAll(other.readable);
+    }
+
+    /**
+     * Explains a refusal. Mentions only the user's own roles, which it may read anyway.
+     *
+     * @param keys the keys that were requested, as text
+     */
+    public String explain(Access access, String keys) {
+        String grants = roles.isEmpty()
+                ? "it has no role"
+                : roles.stream().map(UserPermissions::describe).collect(Collectors.joining("; "));
+        return describeUser() + " may not " + access.verb() + " " + shorten(keys, 2 * MAX_NAME_CHARS) + "; "
+                + shorten(grants, MAX_GRANTS_CHARS);
+    }
+
+    String describeUser() {
+        return "user \"" + shorten(user, MAX_NAME_CHARS) + "\"";
+    }
+
+    private static String describe(Role role) {
+        String grants = role.getKeyPermissionList().stream()
+                .limit(MAX_GRANTS_CHARS / 4)
+                .map(grant -> grant.getPermType().name().toLowerCase(Locale.ROOT) + " "
+                        + rangeOf(grant).toShortString())
+                .collect(Collectors.joining(", "));
+        return "its role \"" + role.getName().toStringUtf8() + "\" grants " + (grants.isEmpty() ? "nothing" : grants);
+    }
+
+    private static String shorten(String text, int maxChars) {
+        return text.length() <= maxChars ? text : text.substring(0, maxChars) + "...";
+    }
+}

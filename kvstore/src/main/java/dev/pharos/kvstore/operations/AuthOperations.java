@@ -1,0 +1,72 @@
+package dev.pharos.kvstore.operations;
+
+import com.google.protobuf.Message;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** Reads and changes users and roles. Thread-safe. */
+public final class AuthOperations {
+    /** Names are keys in a backup, which allows 32 KB. */
+    public static final int MAX_REQUEST_BYTES = 16 * 1024;
+
+    /** Enough for more than 10,000 users with a role each. */
+    private static final long MAX_HEAP_BYTES = 12 << 20;
+
+    private final MemberContext member;
+
+    public AuthOperations(MemberContext member) {
+        this.member = member;
+    }
+
+    /** Reads a state with all changes that were acknowledged before the call. */
+    public <T> CompletionStage<T> read(BiFunction<AuthState, ResponseHeader, T> reader) {
+        return member.reads().confirm().thenApply(confirmed -> reader.apply(member.auth(), member.header()));
+    }
+
+    /** Proposes a change, and returns the header of the response. */
+    public CompletionStage<ResponseHeader> change(Caller caller, InternalRaftRequest.Builder request) {
+        boolean grows = request.hasAuthUserAdd()
+                || request.hasAuthUserGrantRole()
+                || request.hasAuthRoleAdd()
+                || request.hasAuthRoleGrantPermission();
+        if (grows || request.hasAuthUserChangePassword()) {
+            requireSmall(request.build());
+        }
+        if (grows && member.auth().heapBytes() > MAX_HEAP_BYTES) {
+            throw new RequestRejectedException(
+                    EtcdError.NO_SPACE,
+                    "users and roles fill their " + (MAX_HEAP_BYTES >> 20) + " MiB; delete some that are unused");
+        }
+        return member.propose(caller, request, ResponseHeader.class);
+    }
+
+    public static void requireSmall(Message request) {
+        if (request.getSerializedSize() > MAX_REQUEST_BYTES) {
+            throw new RequestRejectedException(
+                    EtcdError.REQUEST_TOO_LARGE,
+                    "a request about users or roles may have " + MAX_REQUEST_BYTES + " bytes");
+        }
+    }
+
+    /**
+     * Returns the password that a log entry must contain besides its hash. That is none, unless there may be members of
+     * etcd 3.4: they ignore the hash, and would let the user in with an empty password. They get the real one if they
+     * are known to be there, and otherwise one that can't be guessed.
+     */
+    public String passwordForLog(String password) {
+        String version = member.applied().cluster().state().version();
+        boolean isKnown = !version.isEmpty() && !version.equals(EtcdVersions.LOWEST_CLUSTER);
+        if (isKnown && !EtcdVersions.isBelow(version, "3.5")) {
+            return "";
+        }
+        return isKnown && !password.isEmpty() ? password : UUID.randomUUID().toString();
+    }
+}

@@ -1,0 +1,170 @@
+package dev.pharos.server.auth;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.PasswordHashes;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.AuthOperations;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.config.SecurityOptions;
+import dev.pharos.server.config.SecuritySetupException;
+import dev.pharos.server.config.TokenOptions;
+import dev.pharos.server.http.gateway.JsonGateway;
+import dev.pharos.server.logging.LogThrottle;
+import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.tls.CertificateNames;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.authpb.User;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessSocketAddress;
+import java.net.SocketAddress;
+import java.time.Clock;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLSession;
+
+/** Finds out who a client is: logs users in, and reads the token or the certificate of each call. Thread-safe. */
+public final class Authenticator implements AutoCloseable {
+    private static final Metadata.Key<String> TOKEN = header("token");
+    private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
+    private static final String BEARER = "Bearer ";
+
+    private final MemberContext member;
+    private final TokenProvider tokens;
+    private final PasswordVerifier passwords;
+    private final boolean trustsCommonNames;
+    private final ServerLog log;
+    private final LogThrottle failureLog = new LogThrottle();
+
+    /**
+     * Creates the authenticator.
+     *
+     * @throws SecuritySetupException if the JWT keys can't be used
+     */
+    public Authenticator(MemberContext member, SecurityOptions options, ServerLog log) {
+        this.member = member;
+        this.log = log;
+        TokenOptions token = options.auth().token();
+        try {
+            this.tokens = token.kind().equals("jwt")
+                    ? new JwtTokenProvider(token.settings(), Clock.systemUTC(), log)
+                    : new SimpleTokenProvider(member, options.auth().simpleTokenTtl());
+        } catch (IllegalArgumentException unusable) {
+            throw new SecuritySetupException("--auth-token", unusable);
+        }
+        this.passwords = PasswordVerifier.start(options.auth().bcryptCost());
+        this.trustsCommonNames = options.client().callers().mustHaveCertificate();
+    }
+
+    private static Metadata.Key<String> header(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    /** Reads the credentials of a call. Calls of the JSON gateway have no TLS session, so only their token counts. */
+    public ClientCredentials credentialsOf(Attributes connection, Metadata headers) {
+        String token = Objects.requireNonNullElse(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION), "");
+        SSLSession session = trustsCommonNames ? connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION) : null;
+        SocketAddress remote = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        String forwarded = remote instanceof InProcessSocketAddress ? headers.get(JsonGateway.CLIENT_ADDRESS) : null;
+        return new ClientCredentials(
+                tokens,
+                token.startsWith(BEARER) ? token.substring(BEARER.length()) : token,
+                session == null ? "" : CertificateNames.commonName(session),
+                () -> forwarded != null ? forwarded : JsonGateway.addressText(remote));
+    }
+
+    /** Whether the certificate of a connection names a user, which is only honoured over gRPC. */
+    public boolean namesUser(SSLSession session) {
+        return trustsCommonNames
+                && member.auth().isEnabled()
+                && !CertificateNames.commonName(session).isEmpty();
+    }
+
+    /** Checks a password against the cluster's current state, and returns a token. */
+    public CompletionStage<AuthenticateResponse> logIn(AuthenticateRequest request, String address) {
+        AuthOperations.requireSmall(request);
+        String name = request.getName();
+        ByteString password = PasswordHashes.truncate(request.getPasswordBytes());
+        return member.reads()
+                .confirm()
+                .thenCompose(
+                        confirmed -> logIn(new PasswordVerifier.Attempt(address, name, password, passwordHashOf(name))))
+                .thenApply(token -> AuthenticateResponse.newBuilder()
+                        .setHeader(member.header())
+                        .setToken(token)
+                        .build());
+    }
+
+    private CompletionStage<String> logIn(PasswordVerifier.Attempt attempt) {
+        return passwords
+                .verify(attempt)
+                .thenCompose(isRight -> {
+                    if (!isRight) {
+                        throw failed(attempt);
+                    }
+                    return tokens.issue(attempt.user(), member.auth());
+                })
+                .thenApply(token -> {
+                    // A token that was issued after a change of the password must not reach the owner of the old one.
+                    if (!member.auth().hasPassword(attempt.user(), attempt.hash())) {
+                        throw failed(attempt);
+                    }
+                    return token;
+                });
+    }
+
+    private ByteString passwordHashOf(String name) {
+        AuthState state = member.auth();
+        if (!state.isEnabled()) {
+            throw new RequestRejectedException(EtcdError.AUTH_NOT_ENABLED);
+        }
+        User user = state.findUser(name).orElse(User.getDefaultInstance());
+        if (user.getOptions().getNoPassword()) {
+            throw new RequestRejectedException(EtcdError.PASSWORD_FOR_NO_PASSWORD_USER);
+        }
+        return user.getPassword();
+    }
+
+    private RequestRejectedException failed(PasswordVerifier.Attempt attempt) {
+        long count = failureLog.eventsToLog();
+        if (count > 0) {
+            log.warn("invalid authentication was requested")
+                    .with("user", attempt.user())
+                    .with("remote-addr", attempt.address())
+                    .with("attempts", count)
+                    .write();
+        }
+        return new RequestRejectedException(EtcdError.AUTH_FAILED);
+    }
+
+    /** Hashes a new password, and returns the hash in Base64, as log entries contain it. */
+    public CompletionStage<String> hash(ByteString password) {
+        if (password.size() > PasswordHashes.MAX_PASSWORD_BYTES) {
+            throw Status.UNKNOWN
+                    .withDescription("bcrypt: password length exceeds 72 bytes")
+                    .asRuntimeException();
+        }
+        return passwords.hash(password).thenApply(hash -> Base64.getEncoder().encodeToString(hash.toByteArray()));
+    }
+
+    /** Learns of the logins on all members. Called on the apply thread. */
+    public void onApplied(InternalRaftRequest request, AppliedResult result) {
+        if (!result.isRejected()) {
+            tokens.onApplied(request, result);
+        }
+    }
+
+    @Override
+    public void close() {
+        tokens.close();
+        passwords.close();
+    }
+}

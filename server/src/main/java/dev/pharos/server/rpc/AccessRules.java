@@ -1,0 +1,201 @@
+package dev.pharos.server.rpc;
+
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.Authorizer;
+import dev.pharos.kvstore.validation.RequestValidator;
+import dev.pharos.kvstore.validation.TxnValidator;
+import dev.pharos.kvstore.watch.protocol.WatchSpec;
+import dev.pharos.server.coordination.CoordinationErrorMapper;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
+import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
+import dev.pharos.wire.proto.v3lockpb.LockGrpc;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What each gRPC method requires of its caller while authentication is enabled. A method without a rule keeps the
+ * server from starting. Immutable.
+ */
+final class AccessRules {
+    /**
+     * The rule of one method.
+     *
+     * @param check throws a {@link RequestRejectedException} if the caller may not make this request
+     * @param isRead whether the request only reads, so that it can still be refused when its response is ready
+     * @param toStatus maps a refusal to the error for the client
+     */
+    record AccessRule<Q>(
+            BiConsumer<Authorizer, Q> check,
+            Predicate<Q> isRead,
+            Function<Throwable, StatusRuntimeException> toStatus) {}
+
+    private final Map<String, AccessRule<?>> rules = new HashMap<>();
+
+    AccessRules(int maxTxnOperations) {
+        addKeyRules(maxTxnOperations);
+        addLeaseRules();
+        addAuthRules();
+        addAdminRules();
+        addCoordinationRules();
+        require(
+                anyone -> {},
+                HealthGrpc.getCheckMethod(),
+                HealthGrpc.getWatchMethod(),
+                ServerReflectionGrpc.getServerReflectionInfoMethod());
+    }
+
+    /** As in etcd, an invalid request is reported as such, whoever sends it. */
+    private void addKeyRules(int maxTxnOperations) {
+        for (var method : List.of(KVGrpc.getRangeMethod(), KVGrpc.getRangeStreamMethod())) {
+            read(method, (caller, request) -> {
+                RequestValidator.validateRange(request);
+                caller.checkRange(request);
+            });
+        }
+        check(KVGrpc.getPutMethod(), (caller, request) -> {
+            RequestValidator.validatePut(request);
+            caller.checkPut(request);
+        });
+        check(KVGrpc.getDeleteRangeMethod(), (caller, request) -> {
+            RequestValidator.validateDeleteRange(request);
+            caller.checkDelete(request);
+        });
+        add(KVGrpc.getTxnMethod(), TxnValidator::isReadOnly, (caller, request) -> {
+            TxnValidator.validateOperations(request, maxTxnOperations);
+            caller.checkTxn(request);
+        });
+        check(WatchGrpc.getWatchMethod(), (caller, request) -> {
+            if (request.hasCreateRequest()) {
+                caller.require(
+                        Access.READ, WatchSpec.from(request.getCreateRequest()).range());
+            }
+        });
+    }
+
+    private void addLeaseRules() {
+        require(Authorizer::requireUser, LeaseGrpc.getLeaseGrantMethod());
+        check(LeaseGrpc.getLeaseRevokeMethod(), (caller, request) -> {
+            caller.requireUser();
+            caller.requireLease(Access.WRITE, request.getID());
+        });
+        check(LeaseGrpc.getLeaseKeepAliveMethod(), (caller, request) -> {
+            caller.requireUser();
+            caller.requireLease(Access.WRITE, request.getID());
+        });
+        read(LeaseGrpc.getLeaseTimeToLiveMethod(), (caller, request) -> {
+            caller.requireUser();
+            if (request.getKeys()) {
+                caller.requireLease(Access.READ, request.getID());
+            }
+        });
+        check(LeaseGrpc.getLeaseLeasesMethod(), (caller, request) -> {
+            caller.requireUser();
+            caller.requireAllLeases(Access.READ);
+        });
+    }
+
+    private void addAuthRules() {
+        require(anyone -> {}, AuthGrpc.getAuthenticateMethod(), AuthGrpc.getAuthStatusMethod());
+        read(AuthGrpc.getUserGetMethod(), (caller, request) -> caller.requireRootOrUser(request.getName()));
+        read(AuthGrpc.getRoleGetMethod(), (caller, request) -> caller.requireRootOrRole(request.getRole()));
+        read(AuthGrpc.getUserListMethod(), (caller, request) -> caller.requireRoot());
+        read(AuthGrpc.getRoleListMethod(), (caller, request) -> caller.requireRoot());
+        require(
+                Authorizer::requireRoot,
+                AuthGrpc.getAuthEnableMethod(),
+                AuthGrpc.getAuthDisableMethod(),
+                AuthGrpc.getUserAddMethod(),
+                AuthGrpc.getUserDeleteMethod(),
+                AuthGrpc.getUserChangePasswordMethod(),
+                AuthGrpc.getUserGrantRoleMethod(),
+                AuthGrpc.getUserRevokeRoleMethod(),
+                AuthGrpc.getRoleAddMethod(),
+                AuthGrpc.getRoleDeleteMethod(),
+                AuthGrpc.getRoleGrantPermissionMethod(),
+                AuthGrpc.getRoleRevokePermissionMethod());
+    }
+
+    private void addAdminRules() {
+        require(Authorizer::requireUser, ClusterGrpc.getMemberListMethod(), MaintenanceGrpc.getStatusMethod());
+        check(MaintenanceGrpc.getAlarmMethod(), (caller, request) -> {
+            caller.requireUser();
+            if (request.getAction() != AlarmRequest.AlarmAction.GET) {
+                caller.requireRoot();
+            }
+        });
+        require(
+                Authorizer::requireRoot,
+                KVGrpc.getCompactMethod(),
+                ClusterGrpc.getMemberAddMethod(),
+                ClusterGrpc.getMemberRemoveMethod(),
+                ClusterGrpc.getMemberUpdateMethod(),
+                ClusterGrpc.getMemberPromoteMethod(),
+                MaintenanceGrpc.getDefragmentMethod(),
+                MaintenanceGrpc.getHashMethod(),
+                MaintenanceGrpc.getHashKVMethod(),
+                MaintenanceGrpc.getSnapshotMethod(),
+                MaintenanceGrpc.getMoveLeaderMethod(),
+                MaintenanceGrpc.getDowngradeMethod());
+    }
+
+    /** These services work on ordinary keys, and each of their reads and writes is checked for their caller. */
+    private void addCoordinationRules() {
+        AccessRule<Object> rule = new AccessRule<>(
+                (caller, request) -> caller.requireCurrentUser(),
+                request -> false,
+                CoordinationErrorMapper::toGrpcException);
+        Stream.of(
+                        LockGrpc.getLockMethod(),
+                        LockGrpc.getUnlockMethod(),
+                        ElectionGrpc.getCampaignMethod(),
+                        ElectionGrpc.getProclaimMethod(),
+                        ElectionGrpc.getLeaderMethod(),
+                        ElectionGrpc.getObserveMethod(),
+                        ElectionGrpc.getResignMethod())
+                .forEach(method -> rules.put(method.getFullMethodName(), rule));
+    }
+
+    private void require(Consumer<Authorizer> requirement, MethodDescriptor<?, ?>... methods) {
+        for (MethodDescriptor<?, ?> method : methods) {
+            check(method, (caller, request) -> requirement.accept(caller));
+        }
+    }
+
+    private <Q> void check(MethodDescriptor<Q, ?> method, BiConsumer<Authorizer, Q> check) {
+        add(method, request -> false, check);
+    }
+
+    private <Q> void read(MethodDescriptor<Q, ?> method, BiConsumer<Authorizer, Q> check) {
+        add(method, request -> true, check);
+    }
+
+    private <Q> void add(MethodDescriptor<Q, ?> method, Predicate<Q> isRead, BiConsumer<Authorizer, Q> check) {
+        rules.put(method.getFullMethodName(), new AccessRule<>(check, isRead, GrpcResponder::toStatusException));
+    }
+
+    // Each rule is stored under the name of a method with its type of request.
+    @SuppressWarnings("unchecked")
+    <Q> AccessRule<Q> of(MethodDescriptor<Q, ?> method) {
+        AccessRule<?> rule = rules.get(method.getFullMethodName());
+        if (rule == null) {
+            throw new IllegalStateException(method.getFullMethodName() + " has no access rule; add one to AccessRules");
+        }
+        return (AccessRule<Q>) rule;
+    }
+}

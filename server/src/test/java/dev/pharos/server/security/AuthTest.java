@@ -1,0 +1,267 @@
+package dev.pharos.server.security;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import dev.pharos.server.Await;
+import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.chaos.ServerSettings;
+import dev.pharos.server.chaos.TestServerProcess;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.server.resources.ResourceCloser;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tokens, certificates, revocations and the audit log on running members. */
+@Timeout(120)
+class AuthTest {
+    private static final String APP = "permType: READWRITE key: 'app/' range_end: 'app0'";
+    private static final String REVOKE_APP = "role: 'app' key: 'app/' range_end: 'app0'";
+    private static final String KEY = "key: 'app/k'";
+    private static final String INVALID = "invalid auth token";
+
+    @TempDir
+    private Path folder;
+
+    private final ResourceCloser resources = new ResourceCloser();
+    private LocalCluster cluster;
+    private UserClient root;
+
+    @AfterEach
+    void stop() {
+        resources.close();
+    }
+
+    private UserClient start(int members, String... flags) throws InterruptedException {
+        cluster = resources.register(LocalCluster.start(
+                folder.resolve("data"),
+                members,
+                Stream.concat(Stream.of("--bcrypt-cost=4"), Stream.of(flags)).toArray(String[]::new)));
+        root = UserClient.anonymous(connect(cluster.leader())).enableAuth();
+        root.addUser("app", APP);
+        return root.logIn("app");
+    }
+
+    private Connection connect(LocalServer member) {
+        return resources.register(Connection.to(member.endpoint()));
+    }
+
+    @Test
+    void tokens_end_with_their_password_their_user_or_authentication() throws Exception {
+        UserClient app = start(1);
+        root.call("UserChangePassword", "name: 'app' password: 'new'");
+        assertThat(app.outcome("Range", KEY)).isEqualTo(INVALID);
+        assertThat(app.outcome("Authenticate", UserClient.login("app"))).startsWith("authentication failed");
+
+        root.call("UserChangePassword", UserClient.login("app"));
+        app = app.logIn("app");
+        root.call("UserDelete", "name: 'app'");
+        root.call("UserAdd", UserClient.login("app"));
+        assertThat(app.outcome("Range", KEY)).isEqualTo(INVALID);
+
+        root.call("AuthDisable", "");
+        root.call("AuthEnable", "");
+        assertThat(root.outcome("Range", KEY)).isEqualTo(INVALID);
+    }
+
+    @Test
+    void leases_and_unused_tokens_expire() throws Exception {
+        UserClient app = start(1, "--auth-token-ttl=3");
+        app.call("LeaseGrant", "ID: 1 TTL: 5");
+        app.call("Put", KEY + " lease: 1");
+
+        Await.until("the lease expires", () -> ((RangeResponse) root.call("Range", KEY)).getCount() == 0);
+
+        assertThat(app.outcome("Range", KEY)).isEqualTo(INVALID);
+    }
+
+    @Test
+    void a_revocation_ends_the_streams_that_it_concerns() throws Exception {
+        UserClient app = start(1);
+        app.call("Put", KEY);
+        var watch = app.stream("Watch", "create_request {" + KEY + "}");
+        var rootWatch = root.stream("Watch", "create_request {" + KEY + "}");
+        var observation = app.stream("Observe", "name: 'app'");
+        root.addUser("other");
+        root.call("Put", KEY + " value: 'public'");
+        for (var stream : List.of(watch, rootWatch, observation)) {
+            assertThat(stream.next().toString()).contains("public");
+        }
+
+        root.call("RoleRevokePermission", REVOKE_APP);
+        root.call("Put", KEY + " value: 'private'");
+
+        assertThat(watch.end()).startsWith("UNAVAILABLE");
+        assertThat(observation.end()).contains("permission denied");
+        assertThat(watch.unread()).isEmpty();
+        assertThat(observation.unread()).isEmpty();
+        assertThat(rootWatch.next().toString()).contains("private");
+    }
+
+    @Test
+    void followers_honour_logins_grants_and_revocations_at_once() throws Exception {
+        start(3);
+        Connection follower = connect(cluster.followers().get(0));
+        for (int i = 0; i < 60; i++) {
+            String method = i % 2 == 0 ? "Put" : "Range";
+            UserClient app = root.logIn("app").at(follower);
+            assertThat(app.outcome(method, KEY)).isEqualTo("OK");
+            root.call("RoleRevokePermission", REVOKE_APP);
+            assertThat(app.outcome(method, KEY)).isEqualTo("permission denied");
+            root.call("RoleGrantPermission", "name: 'app' perm {" + APP + "}");
+            assertThat(app.outcome(method, KEY)).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void writes_that_cross_a_change_of_other_users_are_applied_once() throws Exception {
+        UserClient app = start(1);
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<Message> change = root.start("RoleAdd", "name: 'role" + i + "'");
+            app.call("Put", KEY);
+            change.join();
+        }
+        assertThat(((RangeResponse) app.call("Range", KEY)).getKvs(0).getVersion())
+                .isEqualTo(100);
+    }
+
+    @Test
+    void users_survive_kill_9_but_tokens_do_not_and_no_password_is_on_disk() throws Exception {
+        ServerSettings settings = ServerSettings.in(folder).withFlags("--bcrypt-cost=4");
+        TestServerProcess server = resources.register(TestServerProcess.start(settings));
+        String endpoint = "127.0.0.1:" + settings.ports().client();
+        root = UserClient.anonymous(resources.register(Connection.to(endpoint))).enableAuth();
+        root.addUser("app", APP);
+        root.logIn("app").call("Put", KEY);
+
+        server.kill9();
+        resources.register(TestServerProcess.start(settings));
+
+        root = root.at(resources.register(Connection.to(endpoint)));
+        assertThat(root.outcome("Range", KEY)).isEqualTo(INVALID);
+        assertThat(((RangeResponse) root.logIn("app").call("Range", KEY)).getCount())
+                .isOne();
+        try (DirectoryStream<Path> log =
+                        Files.newDirectoryStream(settings.dataDir().resolve("member/wal"), "*.wal");
+                InputStream segment = Files.newInputStream(log.iterator().next())) {
+            assertThat(new String(segment.readNBytes(1 << 16), US_ASCII))
+                    .contains("app/k")
+                    .doesNotContain("secret-of");
+        }
+    }
+
+    @Test
+    void a_jwt_is_outdated_by_any_change_of_users_but_survives_a_restart() throws Exception {
+        UserClient app = start(
+                1,
+                "--auth-token=jwt,sign-method=ES256,priv-key=" + new TestPki(folder.resolve("pki")).file("member.key"));
+        cluster.member(0).stop();
+        cluster.member(0).start();
+        app = app.at(connect(cluster.member(0)));
+        assertThat(app.outcome("Put", KEY)).isEqualTo("OK");
+
+        app.logIn("root").addUser("other");
+
+        assertThat(app.outcome("Put", KEY)).isEqualTo("revision of auth store is old");
+        assertThat(app.outcome("Lock", "name: 'app/lock'")).isEqualTo("revision of auth store is old");
+        assertThat(app.logIn("app").outcome("Put", KEY)).isEqualTo("OK");
+    }
+
+    @Test
+    void cve_2018_16886_a_common_name_is_a_user_over_grpc_but_not_at_the_gateway() throws Exception {
+        TestPki pki = new TestPki(folder.resolve("pki"));
+        pki.write("member", pki.issue("root", "127.0.0.1"));
+        cluster = resources.register(LocalCluster.start(folder.resolve("data"), pki.flags("--bcrypt-cost=4")));
+        UserClient app = UserClient.anonymous(resources.register(pki.connect(cluster.endpoint(), pki.issue("app"))));
+        root = app.enableAuth();
+        assertThat(app.explanation("Put", KEY)).isEqualTo("user \"app\" doesn't exist");
+        root.addUser("app", APP);
+
+        assertThat(app.outcome("Put", KEY)).isEqualTo("OK");
+        assertThat(app.outcome("UserList", "")).isEqualTo("permission denied");
+        assertThat(listUsers(HttpClient.newBuilder()
+                        .sslContext(pki.client(pki.issue("root")).context())))
+                .startsWith("CommonName of client");
+        assertThat(listUsers(HttpClient.newBuilder()
+                        .sslContext(pki.client(pki.issue("")).context())))
+                .contains("user name is empty");
+    }
+
+    private String listUsers(HttpClient.Builder client) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.clientUrl() + "/v3/auth/user/list"))
+                .header("Grpc-Metadata-Pharos-Client-Address", "forged")
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        return client.build()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    @Test
+    void ten_thousand_logins_at_once_all_succeed() throws Exception {
+        // One check each would take ten minutes.
+        start(1, "--bcrypt-cost=10");
+        root.addUser("fleet");
+
+        List<CompletableFuture<Message>> logins = Stream.generate(
+                        () -> root.start("Authenticate", UserClient.login("fleet")))
+                .limit(10_000)
+                .toList();
+
+        assertThat(root.outcome("Put", KEY)).isEqualTo("OK");
+        assertThat(logins.stream().map(CompletableFuture::join).distinct().count())
+                .isEqualTo(10_000);
+    }
+
+    @Test
+    void a_password_of_up_to_72_bytes_counts_in_full() throws Exception {
+        start(1);
+        String login = "name: 'long' password: '" + "x".repeat(71);
+
+        assertThat(root.outcome("UserAdd", login + "ab'")).contains("exceeds 72 bytes");
+        assertThat(root.outcome("UserAdd", login + "a'")).isEqualTo("OK");
+        assertThat(root.outcome("Authenticate", login + "a'")).isEqualTo("OK");
+        assertThat(root.outcome("Authenticate", login + "b'")).startsWith("authentication failed");
+    }
+
+    @Test
+    void the_audit_log_records_who_did_what_without_values_and_secrets() throws Exception {
+        Path file = folder.resolve("audit.log");
+        UserClient app = start(1, "--audit-log=" + file);
+        app.call("Txn", "success {request_put {" + KEY + " value: 'confidential'}}");
+        app.call("Range", "key: 'app/' range_end: 'app0'");
+        app.outcome("Watch", "create_request {key: 'other\\n'}");
+        app.outcome("Authenticate", "name: 'root' password: 'confidential'");
+        listUsers(HttpClient.newBuilder());
+        resources.close();
+
+        assertThat(Files.readString(file).replace("\"", ""))
+                .contains(
+                        "user:app,address:127.0.0.1,call:etcdserverpb.KV/Txn,keys:[app/k],",
+                        "KV/Range,keys:[[app/, app0)],revision:2,result:OK",
+                        "Watch/Watch,keys:[other\\\\x0a],result:PERMISSION_DENIED",
+                        "Authenticate,details:{name:root},result:INVALID_ARGUMENT",
+                        "RoleGrantPermission,keys:[[app/, app0)],details:{name:app,permType:READWRITE}",
+                        "address:127.0.0.1,call:etcdserverpb.Auth/UserList")
+                .doesNotContain("confidential", "secret-of", app.token(), "forged");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+}
