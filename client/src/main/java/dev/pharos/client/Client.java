@@ -17,7 +17,9 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -57,6 +59,18 @@ public final class Client implements AutoCloseable {
     /** Creates a client with the default options. */
     public static Client connect(String... endpoints) {
         return builder().endpoints(List.of(endpoints)).build();
+    }
+
+    /**
+     * Creates a client with the endpoints, TLS files and credentials of the variables that {@code etcdctl} reads.
+     * Without {@code ETCDCTL_ENDPOINTS}, it connects to port 2379 of this machine.
+     *
+     * @see ClientBuilder#environment
+     */
+    public static Client fromEnvironment() {
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.putIfAbsent("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
+        return builder().environment(environment).build();
     }
 
     public static ClientBuilder builder() {

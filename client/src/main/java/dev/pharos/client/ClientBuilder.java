@@ -13,11 +13,14 @@ import dev.pharos.client.kv.Namespace;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.value.Bytes;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Builds a {@link Client}. Each method throws an {@link IllegalArgumentException} for an invalid value. Not
@@ -62,8 +65,53 @@ public final class ClientBuilder {
     }
 
     public ClientBuilder credentials(Credentials credentials) {
+        credentials.validate();
         this.credentials = Optional.of(credentials);
         return this;
+    }
+
+    /**
+     * Reads the endpoints, the TLS files and the credentials from the variables of {@code etcdctl}, as far as they are
+     * set. Their names are {@code ETCDCTL_} and {@code ENDPOINTS}, {@code CACERT}, {@code CERT}, {@code KEY}, {@code
+     * USER}, {@code PASSWORD}, {@code PASSWORD_FILE}, {@code AUTH_JWT_TOKEN} or {@code TOKEN_FILE}.
+     *
+     * @param environment usually {@code System.getenv()}
+     */
+    public ClientBuilder environment(Map<String, String> environment) {
+        Function<String, Optional<String>> variable =
+                name -> Optional.ofNullable(environment.get("ETCDCTL_" + name)).filter(value -> !value.isEmpty());
+        Function<String, Optional<Path>> file = name -> variable.apply(name).map(Path::of);
+        variable.apply("ENDPOINTS").ifPresent(list -> endpoints(List.of(list.split(",", -1))));
+        TlsOptions files = new TlsOptions(
+                file.apply("CACERT"),
+                file.apply("CERT"),
+                file.apply("KEY"),
+                TlsOptions.Verification.CHECKED,
+                Optional.empty());
+        if (!files.equals(TlsOptions.defaults())) {
+            tls(files);
+        }
+        variable.apply("AUTH_JWT_TOKEN")
+                .<Credentials>map(Credentials.Token::new)
+                .or(() -> file.apply("TOKEN_FILE").map(Credentials.TokenFile::new))
+                .or(() -> variable.apply("USER")
+                        .map(user -> login(user, variable.apply("PASSWORD"), file.apply("PASSWORD_FILE"))))
+                .ifPresent(this::credentials);
+        return this;
+    }
+
+    private static Credentials login(String user, Optional<String> password, Optional<Path> passwordFile) {
+        if (password.isPresent()) {
+            return new Credentials.UserPassword(user, password.get());
+        }
+        int colon = user.indexOf(':');
+        if (colon >= 0) {
+            return new Credentials.UserPassword(user.substring(0, colon), user.substring(colon + 1));
+        }
+        return new Credentials.PasswordFile(
+                user,
+                passwordFile.orElseThrow(() -> new IllegalArgumentException(
+                        "the user " + user + " has no password: write NAME:PASSWORD, or set ETCDCTL_PASSWORD_FILE")));
     }
 
     /**

@@ -66,6 +66,11 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return new DiscoveryClient(Client.connect(endpoints), true, DiscoveryOptions.defaults());
     }
 
+    /** Creates a client with the endpoints, TLS files and credentials of {@link Client#fromEnvironment}. */
+    public static DiscoveryClient fromEnvironment() {
+        return new DiscoveryClient(Client.fromEnvironment(), true, DiscoveryOptions.defaults());
+    }
+
     /** Creates a discovery client on top of the application's etcd client, which stays open when this one is closed. */
     public static DiscoveryClient of(Client client, DiscoveryOptions options) {
         return new DiscoveryClient(client, false, options);

@@ -2,6 +2,7 @@ package dev.pharos.etcdctl;
 
 import dev.pharos.etcdctl.arguments.CommandFinder;
 import dev.pharos.etcdctl.arguments.Flag;
+import dev.pharos.etcdctl.auth.AuthCanICommand;
 import dev.pharos.etcdctl.auth.AuthDisableCommand;
 import dev.pharos.etcdctl.auth.AuthEnableCommand;
 import dev.pharos.etcdctl.auth.AuthStatusCommand;
@@ -64,6 +65,7 @@ final class CommandRegistry {
     static final List<String> PATHS = List.of(
             "alarm disarm",
             "alarm list",
+            "auth can-i",
             "auth disable",
             "auth enable",
             "auth status",
@@ -214,6 +216,7 @@ final class CommandRegistry {
 
     private static Command authCommand(String path) {
         return switch (path) {
+            case "auth can-i" -> new AuthCanICommand();
             case "auth disable" -> new AuthDisableCommand();
             case "auth enable" -> new AuthEnableCommand();
             case "auth status" -> new AuthStatusCommand();

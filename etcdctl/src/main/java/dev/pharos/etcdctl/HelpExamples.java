@@ -16,6 +16,10 @@ final class HelpExamples {
                     etcdctl get a d                       # keys from a up to, but not including, d
                     etcdctl get greeting --rev=2          # the value at revision 2
                     """),
+            Map.entry("auth can-i", """
+                    etcdctl auth can-i app read app/config        # prints yes, or no with exit status 1
+                    etcdctl auth can-i app write app/ --prefix
+                    """),
             Map.entry("del", """
                     etcdctl del greeting
                     etcdctl del app/ --prefix

@@ -1,10 +1,16 @@
 package dev.pharos.client.channel;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
+import dev.pharos.wire.tls.PemFiles;
+import io.grpc.Status;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,6 +27,9 @@ final class AuthTokenCache {
 
     /** The current token or the login in progress; null before the first login. */
     private @Nullable CompletableFuture<AuthToken> current;
+
+    /** Tried first, because servers slow down clients that send wrong passwords. */
+    private volatile String acceptedPassword = "";
 
     /** @param login sends the login request; its future may only fail with a {@link CallFailedException} */
     AuthTokenCache(
@@ -43,16 +52,69 @@ final class AuthTokenCache {
         if (credentials.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        if (credentials.get() instanceof Credentials.UserPassword user) {
-            AuthenticateRequest request = AuthenticateRequest.newBuilder()
-                    .setName(user.user())
-                    .setPassword(user.password())
-                    .build();
-            return login.apply(request)
-                    .thenApply(answer -> Optional.of(answer.getToken()))
-                    .exceptionally(AuthTokenCache::emptyIfAuthDisabled);
+        Credentials given = credentials.get();
+        try {
+            List<String> secrets = secretsOf(given);
+            return given.userName()
+                    .map(user -> logIn(user, inTryingOrder(secrets)).exceptionally(AuthTokenCache::emptyIfAuthDisabled))
+                    .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
+        } catch (IllegalArgumentException unreadable) {
+            // The file may be in the middle of being replaced, so watches and leases must try again.
+            return CompletableFuture.failedFuture(CallFailedException.of(
+                    Status.UNAVAILABLE.withDescription(unreadable.getMessage()),
+                    CallFailedException.Outcome.NOT_APPLIED));
         }
-        return CompletableFuture.completedFuture(Optional.of(((Credentials.Token) credentials.get()).token()));
+    }
+
+    /**
+     * Returns the token, or the passwords to try.
+     *
+     * @throws IllegalArgumentException if their file can't be read or is empty
+     */
+    static List<String> secretsOf(Credentials credentials) {
+        if (credentials instanceof Credentials.UserPassword login) {
+            return List.of(login.password());
+        }
+        if (credentials instanceof Credentials.Token token) {
+            return List.of(token.token());
+        }
+        Path file = credentials instanceof Credentials.PasswordFile login
+                ? login.file()
+                : ((Credentials.TokenFile) credentials).file();
+        List<String> lines = new String(PemFiles.read(file), UTF_8)
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .limit(2)
+                .toList();
+        if (lines.isEmpty()) {
+            throw new IllegalArgumentException(file + " is empty; write the password or the token into it");
+        }
+        return lines;
+    }
+
+    /** The first one is repeated, because the password may change between two attempts. */
+    private List<String> inTryingOrder(List<String> passwords) {
+        int first = Math.max(0, passwords.indexOf(acceptedPassword));
+        return passwords.size() == 1
+                ? passwords
+                : List.of(passwords.get(first), passwords.get(1 - first), passwords.get(first));
+    }
+
+    private CompletableFuture<Optional<String>> logIn(String user, List<String> passwords) {
+        String password = passwords.get(0);
+        return login.apply(AuthenticateRequest.newBuilder()
+                        .setName(user)
+                        .setPassword(password)
+                        .build())
+                .thenApply(answer -> {
+                    acceptedPassword = password;
+                    return Optional.of(answer.getToken());
+                })
+                .exceptionallyCompose(failure -> passwords.size() > 1
+                                && Futures.unwrap(failure) instanceof CallFailedException refused
+                                && refused.is(EtcdError.AUTH_FAILED)
+                        ? logIn(user, passwords.subList(1, passwords.size()))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static Optional<String> emptyIfAuthDisabled(Throwable thrown) {
@@ -74,6 +136,8 @@ final class AuthTokenCache {
         if (cached != null && cached.isDone() && !cached.isCompletedExceptionally() && cached.join() == rejected) {
             current = null;
         }
-        return credentials.filter(Credentials.UserPassword.class::isInstance).isPresent();
+        return credentials
+                .filter(given -> !(given instanceof Credentials.Token))
+                .isPresent();
     }
 }

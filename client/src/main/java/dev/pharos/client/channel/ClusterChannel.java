@@ -132,9 +132,7 @@ public final class ClusterChannel implements AutoCloseable {
      * Returns the user name for logins. Empty with a given token, with only a certificate, and without authentication.
      */
     public Optional<String> user() {
-        return options.credentials()
-                .filter(Credentials.UserPassword.class::isInstance)
-                .map(credentials -> ((Credentials.UserPassword) credentials).user());
+        return options.credentials().flatMap(Credentials::userName);
     }
 
     /** Returns the event loop, which does all network I/O and runs tasks one after the other. Never block it. */

@@ -1,7 +1,27 @@
 package dev.pharos.client.channel;
 
+import java.nio.file.Path;
+import java.util.Optional;
+
 /** How the client authenticates to servers with authentication enabled. */
 public sealed interface Credentials {
+    /**
+     * Checks that the file, if there is one, can be used.
+     *
+     * @throws IllegalArgumentException if it can't
+     */
+    default void validate() {
+        AuthTokenCache.secretsOf(this);
+    }
+
+    /** Returns the user that logs in; empty for a token. */
+    default Optional<String> userName() {
+        if (this instanceof UserPassword login) {
+            return Optional.of(login.user());
+        }
+        return this instanceof PasswordFile login ? Optional.of(login.user()) : Optional.empty();
+    }
+
     /** A user name and password. The client logs in on the first call, and again when a server rejects the token. */
     record UserPassword(String user, String password) implements Credentials {
         @Override
@@ -9,6 +29,15 @@ public sealed interface Credentials {
             return "UserPassword[user=" + user + "]";
         }
     }
+
+    /**
+     * A user whose password is read from a file at each login, so that it can change while the client runs. During a
+     * change, the file may have the old and the new password, one per line; the client tries both.
+     */
+    record PasswordFile(String user, Path file) implements Credentials {}
+
+    /** An auth token that another program keeps current. The file is read again when a server rejects the token. */
+    record TokenFile(Path file) implements Credentials {}
 
     /** An auth token from elsewhere. The client can't renew it. */
     record Token(String token) implements Credentials {

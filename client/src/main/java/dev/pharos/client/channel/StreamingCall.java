@@ -6,6 +6,7 @@ import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
@@ -130,13 +131,13 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     }
 
     private void end(Status status) {
-        end(Optional.of(failure(status)));
+        end(Optional.of(failure(status, "")));
     }
 
     /** Only lease renewals change anything; all other streams just read. */
-    private CallFailedException failure(Status status) {
+    private CallFailedException failure(Status status, String explanation) {
         boolean mayBeApplied = method.getFullMethodName().equals(LEASE_KEEP_ALIVE);
-        return CallFailedException.of(status, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED);
+        return CallFailedException.of(status, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, explanation);
     }
 
     private synchronized void execute(Consumer<ClientCall<Q, A>> action) {
@@ -282,7 +283,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
                 end(Optional.empty());
                 return;
             }
-            CallFailedException failure = failure(status);
+            CallFailedException failure = failure(status, ErrorExplanation.find(end, trailers));
             if (mayRestartWithNewToken(failure, acquired)) {
                 StreamingCall.this.start();
                 return;

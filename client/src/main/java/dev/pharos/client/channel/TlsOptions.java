@@ -38,6 +38,17 @@ public record TlsOptions(
         }
     }
 
+    /** Trusts the CAs in this PEM file instead of those of the JVM. */
+    public TlsOptions withCaCertificates(Path file) {
+        return new TlsOptions(Optional.of(file), certificate, key, verification, serverName);
+    }
+
+    /** Presents this client certificate. */
+    public TlsOptions withCertificate(Path certificateFile, Path keyFile) {
+        return new TlsOptions(
+                caCertificates, Optional.of(certificateFile), Optional.of(keyFile), verification, serverName);
+    }
+
     /**
      * Checks that the files can be used, as building a client does.
      *

@@ -8,6 +8,7 @@ import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.RetryPolicy;
 import dev.pharos.wire.retry.ExponentialBackoff;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 // The ignored futures belong to scheduled tasks and to the last stages of chains.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
+    /** Each change of users or roles outdates all JWTs, and administrators often make several in a row. */
+    private static final int MAX_TOKEN_RENEWALS = 5;
+
     private final ClusterChannel channel;
     private final RpcRequest<Q, A> request;
     private final LeaderRequirement leaderRequirement;
@@ -51,7 +55,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     private volatile boolean mayBeApplied;
 
     private volatile boolean isStopped;
-    private boolean tokenRenewed;
+    private int tokenRenewals;
 
     UnaryCall(ClusterChannel channel, RpcRequest<Q, A> request) {
         this.channel = channel;
@@ -110,8 +114,10 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         boolean needsNewToken = EtcdError.withMessage(status.getDescription())
                 .filter(EtcdError::wantsNewToken)
                 .isPresent();
-        if (needsNewToken && !tokenRenewed && channel.authTokens().invalidate(failed.target.token())) {
-            tokenRenewed = true;
+        int maxRenewals =
+                EtcdError.AUTH_OLD_REVISION.message().equals(status.getDescription()) ? MAX_TOKEN_RENEWALS : 1;
+        if (needsNewToken && tokenRenewals < maxRenewals && channel.authTokens().invalidate(failed.target.token())) {
+            tokenRenewals++;
             latest = null;
             startAttempt();
         } else if (canRetry(status, kind)) {
@@ -143,7 +149,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         if (kind == FailureKind.UNKNOWN_OUTCOME) {
             channel.failOver(failed.target.connection(), status);
         }
-        fail(CallFailedException.of(status, outcome(kind == FailureKind.UNKNOWN_OUTCOME)));
+        fail(CallFailedException.of(status, outcome(kind == FailureKind.UNKNOWN_OUTCOME), failed.explanation));
     }
 
     private Outcome outcome(boolean lastMayBeApplied) {
@@ -230,6 +236,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         private boolean isStarted;
         private volatile boolean isEnded;
         private @Nullable A received;
+        private String explanation = "";
 
         Attempt(AuthenticatedConnection target) {
             this.target = target;
@@ -268,6 +275,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             isEnded = true;
             A message = received;
             if (!status.isOk()) {
+                explanation = ErrorExplanation.find(status, trailers);
                 onAttemptFailed(this, FailureKind.resetToUnavailable(status));
             } else if (message == null) {
                 String text = "the server sent no response message";

@@ -23,6 +23,9 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     private final String text;
     private final String endpointFailures;
 
+    /** Set only while the exception is being created. */
+    private String explanation = "";
+
     /** @param message the message for people, which includes the text and a hint */
     CallFailedException(
             String message, Status.Code code, String text, String endpointFailures, @Nullable Throwable cause) {
@@ -33,9 +36,20 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     }
 
     public static CallFailedException of(Status status, Outcome outcome) {
+        return of(status, outcome, "");
+    }
+
+    /** Creates the exception of a call that the server has refused with an explanation, which may be empty. */
+    public static CallFailedException of(Status status, Outcome outcome, String explanation) {
         String text = status.getDescription() == null ? "" : status.getDescription();
-        String message = ErrorHints.message(status.getCode(), text);
-        return of(outcome, message, status.withDescription(text), "", status.getCause());
+        String message = ErrorHints.message(status.getCode(), text, explanation);
+        return of(outcome, message, status.withDescription(text), "", status.getCause())
+                .explained(explanation);
+    }
+
+    private CallFailedException explained(String byServer) {
+        explanation = byServer;
+        return this;
     }
 
     /**
@@ -70,12 +84,14 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
 
     /** Returns the same exception with the current thread's stack trace and this one as its cause. */
     public CallFailedException rethrown() {
-        return of(outcome(), String.valueOf(getMessage()), status(), endpointFailures, this);
+        return of(outcome(), String.valueOf(getMessage()), status(), endpointFailures, this)
+                .explained(explanation);
     }
 
     /** Returns the same exception with a description of the call in front of the message. */
     public CallFailedException withContext(String context) {
-        return of(outcome(), context + ": " + getMessage(), status(), endpointFailures, getCause());
+        return of(outcome(), context + ": " + getMessage(), status(), endpointFailures, getCause())
+                .explained(explanation);
     }
 
     public Status.Code code() {
@@ -85,6 +101,11 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     /** Returns the error text of the server or of gRPC. */
     public String description() {
         return text;
+    }
+
+    /** Returns what a Pharos server has added to the error, such as the missing permission; may be empty. */
+    public String explanation() {
+        return explanation;
     }
 
     /** Returns what was wrong with each endpoint at a timeout; empty if unknown. */

@@ -20,7 +20,7 @@ public final class ErrorHints {
             "this is not a gRPC port: clients use port 2379, not 2380;"
                     + " if the server uses TLS, write https:// in front of the endpoint",
             "unable to find valid certification path",
-            "its certificate is not signed by a CA that this client trusts: TlsOptions.authorities",
+            "its certificate is not signed by a CA that this client trusts: TlsOptions.caCertificates",
             "No subject alternative",
             "its certificate is for another host name: TlsOptions.serverName",
             "No name matching",
@@ -38,8 +38,10 @@ public final class ErrorHints {
     private ErrorHints() {}
 
     /** Returns the message of a failed call: status code, text and hint. */
-    static String message(Status.Code code, String text) {
-        String hint = EtcdError.withMessage(text).map(ErrorHints::hintFor).orElse("");
+    static String message(Status.Code code, String text, String explanation) {
+        String hint = !explanation.isEmpty()
+                ? explanation
+                : EtcdError.withMessage(text).map(ErrorHints::hintFor).orElse("");
         return code + ": " + text + (hint.isEmpty() ? "" : " - " + hint);
     }
 

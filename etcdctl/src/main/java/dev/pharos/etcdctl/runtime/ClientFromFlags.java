@@ -40,8 +40,8 @@ final class ClientFromFlags {
             builder.connectTimeout(dialTimeout);
         }
         Optional<TlsOptions> tls = tls();
-        credentials().ifPresent(builder::credentials);
         try {
+            credentials().ifPresent(builder::credentials);
             builder.endpoints(endpoints);
             // etcdctl checks TLS files even if all endpoints are plaintext.
             boolean usesTls = !endpoints.stream().map(Endpoint::parse).allMatch(Endpoint::isPlaintext);
@@ -103,6 +103,9 @@ final class ClientFromFlags {
         if (!arguments.string("auth-jwt-token").isEmpty()) {
             return Optional.of(new Credentials.Token(arguments.string("auth-jwt-token")));
         }
+        if (file("token-file").isPresent()) {
+            return file("token-file").map(Credentials.TokenFile::new);
+        }
         String user = arguments.string("user");
         if (user.isEmpty()) {
             return Optional.empty();
@@ -111,6 +114,9 @@ final class ClientFromFlags {
             return userPassword(user, arguments.string("password"));
         }
         int colon = user.indexOf(':');
+        if (colon < 0 && file("password-file").isPresent()) {
+            return file("password-file").map(file -> new Credentials.PasswordFile(ByteText.toUnicode(user), file));
+        }
         return colon < 0
                 ? userPassword(user, passwordPrompt.get())
                 : userPassword(user.substring(0, colon), user.substring(colon + 1));

@@ -45,6 +45,8 @@ public final class CommonFlags {
                     "password",
                     "",
                     "password for authentication (if this option is used, --user option shouldn't include password)"),
+            Flag.string("password-file", "", "file with the password of --user, read again at each login"),
+            Flag.string("token-file", "", "file with an auth token, read again when the token is rejected"),
             Flag.string("user", "", "username[:password] for authentication (prompt if password is not supplied)"),
             Flag.string("write-out", "simple", "set the output format (fields, json, protobuf, simple, table)")
                     .withShorthand('w'));

@@ -17,7 +17,7 @@ final class ErrorHint {
     /** Replaces advice of the client library, which is for programmers, by flags of this program. */
     private static final Map<String, String> OPTIONS_TO_FLAGS = Map.of(
             "start the server, or correct the port", "start a server there, or set --endpoints",
-            "TlsOptions.authorities", "--cacert",
+            "TlsOptions.caCertificates", "--cacert",
             "TlsOptions.certificate", "--cert and --key",
             "TlsOptions.serverName", "use the host name of its certificate in --endpoints");
 
@@ -31,6 +31,9 @@ final class ErrorHint {
     static String of(CallFailedException failure, String command, ParsedArguments arguments) {
         if (failure.isTimeout() && !failure.endpointFailures().isEmpty()) {
             return PREFIX + connectionHint(failure.endpointFailures());
+        }
+        if (!failure.explanation().isEmpty()) {
+            return PREFIX + ByteText.ofUnicode(failure.explanation());
         }
         if (failure.is(EtcdError.PERMISSION_DENIED)) {
             return PREFIX + permissionHint(user(arguments), command, arguments);

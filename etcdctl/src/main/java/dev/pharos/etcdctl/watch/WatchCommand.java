@@ -88,6 +88,11 @@ public final class WatchCommand implements Command {
                 .orElse(CANCELED);
         if (notification.isEnd()) {
             runningCommand.printDiagnostic("watch was canceled (" + cancelReason(notification) + ")");
+            notification
+                    .failure()
+                    .map(CallFailedException::explanation)
+                    .filter(text -> !text.isEmpty())
+                    .ifPresent(text -> runningCommand.printDiagnostic("Hint: " + ByteText.ofUnicode(text)));
         }
         if (notification.isProgress()) {
             runningCommand

@@ -34,7 +34,7 @@ final class ErrorHintTest {
         CallFailedException late = CallFailedException.timeout(
                 Outcome.NOT_APPLIED,
                 Duration.ofSeconds(5),
-                "a:1: nobody that this client trusts vouches for its certificate: TlsOptions.authorities");
+                "a:1: nobody that this client trusts vouches for its certificate: TlsOptions.caCertificates");
         assertThat(ErrorHint.of(late, "get", line("", "a"))).contains("a:1: ", "certificate: --cacert", "--endpoints");
     }
 

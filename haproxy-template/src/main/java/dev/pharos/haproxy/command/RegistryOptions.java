@@ -2,9 +2,6 @@ package dev.pharos.haproxy.command;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
-import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.channel.TlsOptions;
-import dev.pharos.client.channel.TlsOptions.Verification;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
@@ -12,9 +9,10 @@ import dev.pharos.haproxy.registry.RegistryClusterService;
 import dev.pharos.haproxy.registry.RegistrySourceOptions;
 import dev.pharos.haproxy.registry.RetentionOptions;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -31,25 +29,38 @@ final class RegistryOptions {
             description = "members of the cluster that is the registry (${DEFAULT-VALUE})")
     List<String> endpoints = List.of();
 
+    @Option(names = "--user", paramLabel = "NAME[:PASSWORD]", description = "user that logs in; or ETCDCTL_USER")
+    String user = "";
+
+    @Option(names = "--password", paramLabel = "PASSWORD", description = "password of the user; or ETCDCTL_PASSWORD")
+    String password = "";
+
     @Option(
-            names = "--user",
-            paramLabel = "NAME:PASSWORD",
-            defaultValue = "${env:ETCDCTL_USER}",
-            description = "for a cluster with users; or in ETCDCTL_USER")
-    @Nullable
-    String user;
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "file with the password, read at each login; or ETCDCTL_PASSWORD_FILE")
+    String passwordFile = "";
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "who vouches for the members, as PEM")
-    @Nullable
-    Path authorities;
+    @Option(
+            names = "--auth-jwt-token",
+            paramLabel = "TOKEN",
+            description = "auth token instead of a user; or ETCDCTL_AUTH_JWT_TOKEN")
+    String token = "";
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "certificate of this program")
-    @Nullable
-    Path certificate;
+    @Option(names = "--token-file", paramLabel = "FILE", description = "file with an auth token; or ETCDCTL_TOKEN_FILE")
+    String tokenFile = "";
 
-    @Option(names = "--key", paramLabel = "FILE", description = "key of that certificate")
-    @Nullable
-    Path key;
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "CA certificates of the members, as PEM; or ETCDCTL_CACERT")
+    String caCertificates = "";
+
+    @Option(names = "--cert", paramLabel = "FILE", description = "certificate of this program; or ETCDCTL_CERT")
+    String certificate = "";
+
+    @Option(names = "--key", paramLabel = "FILE", description = "key of that certificate; or ETCDCTL_KEY")
+    String key = "";
 
     @Option(
             names = "--services",
@@ -83,22 +94,28 @@ final class RegistryOptions {
     double maxLoss = 0.5;
 
     Client connect() {
-        ClientBuilder builder = Client.builder().endpoints(endpoints);
-        if (authorities != null || certificate != null) {
-            builder.tls(new TlsOptions(
-                    Optional.ofNullable(authorities),
-                    Optional.ofNullable(certificate),
-                    Optional.ofNullable(key),
-                    Verification.CHECKED,
-                    Optional.empty()));
-        }
-        if (user != null && !user.isEmpty()) {
-            int colon = user.indexOf(':');
-            if (colon < 0) {
-                throw new IllegalArgumentException("--user is NAME:PASSWORD");
-            }
-            builder.credentials(new Credentials.UserPassword(user.substring(0, colon), user.substring(colon + 1)));
-        }
+        Map<String, String> flags = Map.of(
+                "ETCDCTL_ENDPOINTS",
+                String.join(",", endpoints),
+                "ETCDCTL_USER",
+                user,
+                "ETCDCTL_PASSWORD",
+                password,
+                "ETCDCTL_PASSWORD_FILE",
+                passwordFile,
+                "ETCDCTL_AUTH_JWT_TOKEN",
+                token,
+                "ETCDCTL_TOKEN_FILE",
+                tokenFile,
+                "ETCDCTL_CACERT",
+                caCertificates,
+                "ETCDCTL_CERT",
+                certificate,
+                "ETCDCTL_KEY",
+                key);
+        Map<String, String> settings = new HashMap<>(System.getenv());
+        flags.forEach((variable, value) -> settings.merge(variable, value, (old, flag) -> flag.isEmpty() ? old : flag));
+        ClientBuilder builder = Client.builder().environment(settings);
         if (clusterPort != null) {
             builder.autoSyncInterval(SYNC_MEMBERS);
         }

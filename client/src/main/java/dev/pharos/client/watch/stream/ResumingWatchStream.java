@@ -221,7 +221,9 @@ public final class ResumingWatchStream implements AutoCloseable {
         channel.call(RpcRequest.idempotent(KVGrpc.getRangeMethod(), watch.countRequest(), PERMISSION_CHECK_TIMEOUT))
                 .whenComplete((found, thrown) -> runOnEventLoop(() -> {
                     if (thrown instanceof CallFailedException failure && !isTransient(failure)) {
-                        watch.deliver(rejection);
+                        watch.deliverRejection(
+                                rejection,
+                                CallFailedException.of(reason.status(), Outcome.NOT_APPLIED, failure.explanation()));
                         return;
                     }
                     if (thrown == null && generation == rejectedGeneration) {
@@ -241,7 +243,10 @@ public final class ResumingWatchStream implements AutoCloseable {
      */
     private static boolean isTransient(CallFailedException failure) {
         boolean isBroken = failure.code() == Status.Code.UNKNOWN && failure.getCause() != null;
-        return isBroken || failure.isTimeout() || RetryPolicy.STREAM.retries(failure.status());
+        return isBroken
+                || failure.isTimeout()
+                || failure.is(EtcdError.TOO_MANY_REQUESTS)
+                || RetryPolicy.STREAM.retries(failure.status());
     }
 
     /** Closes the stream; all watches are requested again on the next one. */

@@ -8,6 +8,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import io.grpc.Status;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** One watch on a {@link ResumingWatchStream}. Owner: the event loop. */
@@ -121,6 +122,11 @@ public final class StreamWatch {
                 .filter(event -> event.getKv().getModRevision() >= nextRevision)
                 .toList();
         return response.toBuilder().clearEvents().addAllEvents(newEvents).build();
+    }
+
+    /** Delivers the response that rejects the watch, with a reason that may explain more. */
+    void deliverRejection(WatchResponse response, CallFailedException reason) {
+        deliver(new WatchNotification(this, Optional.of(response), Optional.of(reason)));
     }
 
     void deliver(WatchResponse response) {
