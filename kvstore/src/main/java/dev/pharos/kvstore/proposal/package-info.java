@@ -7,7 +7,8 @@
  *
  * <p><b>Thread.</b> Any. Futures complete on threads of the Raft library, so callbacks must be fast.
  *
- * <p><b>May use.</b> {@code model}, {@code apply}'s results, {@code raft}, {@code wire}'s messages, errors and backoff.
+ * <p><b>May use.</b> {@code auth}, {@code model}, {@code apply}'s results, {@code raft}, {@code wire}'s messages,
+ * errors and backoff.
  */
 @NullMarked
 package dev.pharos.kvstore.proposal;

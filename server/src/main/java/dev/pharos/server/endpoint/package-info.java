@@ -6,8 +6,8 @@
  *
  * <p><b>Thread.</b> The thread that starts or stops the server; requests run on the event loops.
  *
- * <p><b>May use.</b> {@code adapter}, {@code http}, {@code listen}, {@code resources}, {@code rpc}, {@code telemetry},
- * {@code warmup}.
+ * <p><b>May use.</b> {@code auth}, {@code tls}, {@code adapter}, {@code http}, {@code listen}, {@code resources},
+ * {@code rpc}, {@code telemetry}, {@code warmup}.
  */
 @NullMarked
 package dev.pharos.server.endpoint;

@@ -15,8 +15,8 @@
  * <p><b>Thread.</b> A connection belongs to one event loop. Listeners are started and stopped by the code that
  * assembles the server, on one thread at a time.
  *
- * <p><b>May use.</b> {@code logging}, {@code receive}, gRPC and Netty, {@code java.lang}, {@code java.util},
- * {@code java.net}, {@code java.nio.file}.
+ * <p><b>May use.</b> {@code tls}, {@code logging}, {@code receive}, gRPC and Netty, {@code java.lang},
+ * {@code java.util}, {@code java.net}, {@code java.nio.file}.
  */
 @NullMarked
 package dev.pharos.server.listen;

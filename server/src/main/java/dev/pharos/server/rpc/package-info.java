@@ -8,7 +8,8 @@
  * <p><b>Thread.</b> Requests arrive on event loops, which must not block; responses are sent from any thread, one at a
  * time for each call.
  *
- * <p><b>May use.</b> {@code rpc.message}, gRPC and the generated messages.
+ * <p><b>May use.</b> {@code auth}, {@code coordination}, {@code logging}, {@code rpc.message}, gRPC and the generated
+ * messages.
  */
 @NullMarked
 package dev.pharos.server.rpc;

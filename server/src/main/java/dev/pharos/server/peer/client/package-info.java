@@ -7,7 +7,7 @@
  *
  * <p><b>Thread.</b> Any; futures complete on the client's own threads.
  *
- * <p><b>May use.</b> The JDK's HTTP client, Gson and {@code wire}.
+ * <p><b>May use.</b> {@code tls}, the JDK's HTTP client, Gson and {@code wire}.
  */
 @NullMarked
 package dev.pharos.server.peer.client;

@@ -15,7 +15,8 @@
  * <p><b>Thread.</b> Each part belongs to one event loop. {@code PeerConnections} is thread-safe and doesn't block;
  * {@code SnapshotUploadStream} needs a thread that may block.
  *
- * <p><b>May use.</b> {@code receive}, {@code http.exchange}, {@code listen}, {@code peer.codec}; Netty, Gson.
+ * <p><b>May use.</b> {@code tls}, {@code receive}, {@code http.exchange}, {@code listen}, {@code peer.codec}; Netty,
+ * Gson.
  */
 @NullMarked
 package dev.pharos.server.peer.connection;
