@@ -62,7 +62,7 @@ final class LargeConfig {
         String changed = renderer.render(after).files().get(0).text();
         measureValidation(files);
         try (RunningHaproxy proxy = RunningHaproxy.open(
-                RunningHaproxyOptions.master(folder.resolve("none").toString()).withServers(ServerUpdates.STAY))) {
+                RunningHaproxyOptions.master(folder.resolve("none").toString()).withServers(ServerUpdates.STATIC))) {
             UpdatePlan plan = time("one change planned", () -> proxy.plan(text, changed));
             if (plan.steps().size() != 1) {
                 throw new LoadException("the plan is " + plan.lines(), null);

@@ -2,8 +2,8 @@ package dev.pharos.client.channel;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
@@ -111,14 +111,14 @@ final class AuthTokenCache {
                     return Optional.of(answer.getToken());
                 })
                 .exceptionallyCompose(failure -> passwords.size() > 1
-                                && Futures.unwrap(failure) instanceof CallFailedException refused
+                                && CompletionCause.of(failure) instanceof CallFailedException refused
                                 && refused.is(EtcdError.AUTH_FAILED)
                         ? logIn(user, passwords.subList(1, passwords.size()))
                         : CompletableFuture.failedFuture(failure));
     }
 
     private static Optional<String> emptyIfAuthDisabled(Throwable thrown) {
-        Throwable failure = Futures.unwrap(thrown);
+        Throwable failure = CompletionCause.of(thrown);
         if (failure instanceof CallFailedException callFailure && callFailure.is(EtcdError.AUTH_NOT_ENABLED)) {
             return Optional.empty();
         }

@@ -1,8 +1,8 @@
 package dev.pharos.client.channel;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.failover.ActiveEndpoint;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.CompletionCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -56,7 +56,7 @@ final class ConnectionAcquisition {
             if (token != null) {
                 result.complete(new AuthenticatedConnection(connection, token));
             } else if (!result.isDone()) {
-                onLoginFailed(Futures.unwrap(failure));
+                onLoginFailed(CompletionCause.of(failure));
             }
         });
     }

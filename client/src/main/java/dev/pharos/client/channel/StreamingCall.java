@@ -1,11 +1,11 @@
 package dev.pharos.client.channel;
 
 import dev.pharos.client.channel.ConnectionAcquisition.AuthenticatedConnection;
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
@@ -78,7 +78,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
                     listener.onStart();
                 }
             } else if (failure != null) {
-                onAcquisitionFailed(Futures.unwrap(failure));
+                onAcquisitionFailed(CompletionCause.of(failure));
             }
         });
     }

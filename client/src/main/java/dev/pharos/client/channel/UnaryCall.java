@@ -2,12 +2,12 @@ package dev.pharos.client.channel;
 
 import com.google.protobuf.MessageLite;
 import dev.pharos.client.channel.ConnectionAcquisition.AuthenticatedConnection;
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.failover.FailoverContext;
 import dev.pharos.client.failover.ResponseTimer;
 import dev.pharos.client.failover.TrackedCall;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.RetryPolicy;
@@ -93,7 +93,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             if (acquired != null) {
                 send(acquired);
             } else if (failure != null) {
-                fail(Futures.unwrap(failure));
+                fail(CompletionCause.of(failure));
             }
         });
     }

@@ -6,7 +6,6 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -84,15 +83,6 @@ public final class Futures {
             return failure.rethrown();
         }
         return cause instanceof RuntimeException plain ? plain : new IllegalStateException(cause);
-    }
-
-    /** Returns the original failure without the {@link CompletionException} that stages wrap around it. */
-    public static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure;
-        while (cause instanceof CompletionException && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     /** Cancels the source when the derived future is cancelled, and returns the derived one. */

@@ -5,6 +5,7 @@ import dev.pharos.client.channel.RpcRequest;
 import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
@@ -72,12 +73,12 @@ public final class LeaseRpc {
 
     private CompletableFuture<RenewalResult> describeTimeout(Throwable failure, long lease, Duration timeout) {
         String context = "renewal of lease " + Long.toHexString(lease);
-        if (Futures.unwrap(failure) instanceof CallFailedException callFailure && callFailure.isTimeout()) {
+        if (CompletionCause.of(failure) instanceof CallFailedException callFailure && callFailure.isTimeout()) {
             return channel.describeEndpointFailures()
                     .thenCompose(endpointFailures -> CompletableFuture.failedFuture(
                             CallFailedException.timeout(callFailure.outcome(), timeout, endpointFailures)
                                     .withContext(context)));
         }
-        return CompletableFuture.failedFuture(Futures.unwrap(failure));
+        return CompletableFuture.failedFuture(CompletionCause.of(failure));
     }
 }

@@ -1,6 +1,5 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -10,6 +9,7 @@ import dev.pharos.client.kv.Scan;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
@@ -74,7 +74,7 @@ final class RangeSnapshotReader {
 
     /** Converts the failure of one of this class's futures. */
     static CallFailedException failure(Throwable thrown) {
-        Throwable cause = Futures.unwrap(thrown);
+        Throwable cause = CompletionCause.of(thrown);
         return cause instanceof CallFailedException callFailure
                 ? callFailure
                 : CallFailedException.of(Status.fromThrowable(cause), Outcome.UNKNOWN);

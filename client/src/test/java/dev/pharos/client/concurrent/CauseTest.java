@@ -2,6 +2,7 @@ package dev.pharos.client.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.wire.error.CompletionCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ final class CauseTest {
         CompletableFuture<Object> failed = CompletableFuture.failedFuture(failure);
         CompletableFuture<Throwable> cause = new CompletableFuture<>();
         failed.thenApply(nothing -> nothing).copy().exceptionally(thrown -> {
-            cause.complete(Futures.unwrap(new CompletionException(thrown)));
+            cause.complete(CompletionCause.of(new CompletionException(thrown)));
             return null;
         });
         assertThat(cause).isCompletedWithValue(failure);
@@ -22,6 +23,6 @@ final class CauseTest {
 
     @Test
     void a_failure_without_wrapper_is_returned_unchanged() {
-        assertThat(Futures.unwrap(failure)).isSameAs(failure);
+        assertThat(CompletionCause.of(failure)).isSameAs(failure);
     }
 }

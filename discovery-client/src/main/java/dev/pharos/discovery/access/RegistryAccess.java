@@ -1,7 +1,6 @@
 package dev.pharos.discovery.access;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -9,6 +8,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.access.DiscoveryException.Reason;
+import dev.pharos.wire.error.CompletionCause;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
@@ -55,7 +55,7 @@ public final class RegistryAccess {
 
     /** @param permission the arguments of {@code etcdctl role grant-permission} */
     private DiscoveryException toDiscoveryException(Throwable failure, String action, String permission) {
-        Throwable cause = Futures.unwrap(failure);
+        Throwable cause = CompletionCause.of(failure);
         Status.Code code = cause instanceof CallFailedException call ? call.code() : Status.Code.UNKNOWN;
         if (code == Status.Code.PERMISSION_DENIED) {
             String user = client.user().map(name -> "the user " + name).orElse("the user of this client");

@@ -1,7 +1,6 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.access.DiscoveryException;
 import dev.pharos.discovery.access.DiscoveryException.Reason;
@@ -10,6 +9,7 @@ import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.discovery.model.InstanceAttributes;
 import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
@@ -149,7 +149,7 @@ final class AvailabilityDiagnosis {
     }
 
     private DiscoveryException registryFailure(Throwable failure) {
-        Throwable cause = Futures.unwrap(failure);
+        Throwable cause = CompletionCause.of(failure);
         Reason reason = cause instanceof DiscoveryException known ? known.reason() : Reason.REGISTRY_UNREACHABLE;
         return new DiscoveryException(reason, service + " cannot be found: " + cause.getMessage(), cause);
     }

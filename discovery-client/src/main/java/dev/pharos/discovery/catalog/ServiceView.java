@@ -13,6 +13,7 @@ import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.metrics.ServiceStats;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.recipes.retry.Timeouts;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,7 +113,9 @@ public final class ServiceView implements AutoCloseable {
         });
         return result.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Futures.unwrap(failure) instanceof TimeoutException ? diagnosis.timedOut(timeout) : failure));
+                        CompletionCause.of(failure) instanceof TimeoutException
+                                ? diagnosis.timedOut(timeout)
+                                : failure));
     }
 
     /**

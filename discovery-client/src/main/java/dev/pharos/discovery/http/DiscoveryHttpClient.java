@@ -1,10 +1,10 @@
 package dev.pharos.discovery.http;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.error.CompletionCause;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.ConnectException;
@@ -94,7 +94,7 @@ public final class DiscoveryHttpClient extends HttpClient {
             throw interruption;
         } catch (ExecutionException failed) {
             Throwable cause = failed.getCause();
-            throw withCallerTrace(cause == null ? failed : Futures.unwrap(cause));
+            throw withCallerTrace(cause == null ? failed : CompletionCause.of(cause));
         }
     }
 

@@ -1,12 +1,12 @@
 package dev.pharos.discovery.http;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.InstancePool;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.loadbalancer.WeightedInstance;
+import dev.pharos.wire.error.CompletionCause;
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -63,7 +63,7 @@ final class FailoverExchange<T> {
             if (failure == null) {
                 sendToNext(() -> view.explain().thenAccept(this::failUnavailable));
             } else {
-                failUnavailable(Futures.unwrap(failure));
+                failUnavailable(CompletionCause.of(failure));
             }
         });
         return result;
@@ -108,7 +108,7 @@ final class FailoverExchange<T> {
                 complete(response, pick);
             } else {
                 pick.failed();
-                failOver(Futures.unwrap(failure));
+                failOver(CompletionCause.of(failure));
             }
         });
     }

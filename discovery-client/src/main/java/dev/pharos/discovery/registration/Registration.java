@@ -24,6 +24,7 @@ import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.PersistentKeyState;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -223,7 +224,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
         return access.checkWrite(keyName, CHECK_TIMEOUT)
                 .handle((done, failure) ->
-                        failure != null && Futures.unwrap(failure) instanceof DiscoveryException known
+                        failure != null && CompletionCause.of(failure) instanceof DiscoveryException known
                                 ? known
                                 : new DiscoveryException(Reason.REGISTRY_UNREACHABLE, unconfirmedMessage()));
     }

@@ -14,7 +14,8 @@ final class DurationConverter implements ITypeConverter<Duration> {
     public Duration convert(String text) {
         Matcher found = FORM.matcher(text);
         if (!found.matches()) {
-            throw new TypeConversionException("'" + text + "' is no time; one is 50ms, 2s, 10m, 4h or 1d");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a duration; write it like 50ms, 2s, 10m, 4h or 1d");
         }
         long number = Long.parseLong(found.group(1));
         return switch (found.group(2)) {

@@ -105,7 +105,7 @@ final class ProgramOptions {
     }
 
     private RunningHaproxyOptions withServerOptions(RunningHaproxyOptions options) {
-        return options.withDrainTime(drain).withServers(staticServers ? ServerUpdates.STAY : ServerUpdates.COME_AND_GO);
+        return options.withDrainTime(drain).withServers(staticServers ? ServerUpdates.STATIC : ServerUpdates.DYNAMIC);
     }
 
     /**

@@ -110,7 +110,7 @@ final class RetainedInstancesFile {
                     file, new GsonBuilder().setPrettyPrinting().create().toJson(text))));
             saved = now;
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "a new start would forget who is kept: {0}", failure.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot save the retained instances: {0}", failure.toString());
         }
     }
 
@@ -140,7 +140,7 @@ final class RetainedInstancesFile {
                             one.getKey(), read(one.getKey(), one.getValue().getAsJsonObject())));
             return found;
         } catch (IOException | RuntimeException unusable) {
-            LOG.log(System.Logger.Level.WARNING, "nobody is kept of an earlier run: {0}", unusable.toString());
+            LOG.log(System.Logger.Level.WARNING, "cannot read the retained instances: {0}", unusable.toString());
             return new TreeMap<>();
         }
     }

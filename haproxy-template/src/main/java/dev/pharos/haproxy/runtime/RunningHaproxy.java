@@ -98,7 +98,7 @@ public final class RunningHaproxy implements AutoCloseable {
     }
 
     private UpdatePlanner planner() throws IOException {
-        if (options.updates() == ServerUpdates.STAY) {
+        if (options.updates() == ServerUpdates.STATIC) {
             return new UpdatePlanner(Set.of());
         }
         HaproxyVersion known = version;

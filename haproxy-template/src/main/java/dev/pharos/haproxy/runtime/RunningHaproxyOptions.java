@@ -22,9 +22,9 @@ public record RunningHaproxyOptions(
     /** Whether servers are added and deleted at runtime. */
     public enum ServerUpdates {
         /** Yes, if HAProxy supports it, as versions from 2.6 on do. */
-        COME_AND_GO,
+        DYNAMIC,
         /** Never. Existing servers still get new addresses, weights and states, so that spare slots can be filled. */
-        STAY
+        STATIC
     }
 
     /**
@@ -44,7 +44,7 @@ public record RunningHaproxyOptions(
     }
 
     private static RunningHaproxyOptions of(HaproxyWorker worker, Reloader reloader) {
-        return new RunningHaproxyOptions(worker, reloader, DRAIN_TIME, RELOAD_TIMEOUT, ServerUpdates.COME_AND_GO);
+        return new RunningHaproxyOptions(worker, reloader, DRAIN_TIME, RELOAD_TIMEOUT, ServerUpdates.DYNAMIC);
     }
 
     public RunningHaproxyOptions withDrainTime(Duration other) {

@@ -231,7 +231,7 @@ final class RunningHaproxyTest {
         applyBackends(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, 1, "disabled"));
         proxy.close();
         proxy = RunningHaproxy.open(
-                RunningHaproxyOptions.master(haproxy.master()).withServers(ServerUpdates.STAY));
+                RunningHaproxyOptions.master(haproxy.master()).withServers(ServerUpdates.STATIC));
 
         ApplyResult filled =
                 applyBackends(BACKEND + spare.formatted(1, a.port(), "") + spare.formatted(2, b.port(), "weight 2"));
@@ -276,8 +276,8 @@ final class RunningHaproxyTest {
         ApplyResult applyResult = applyBackends(BACKEND + a.line("") + b.line(""));
 
         assertThat(applyResult.method()).isEqualTo(Method.FAILED);
-        assertThat(applyResult.troubles()).singleElement().asString().startsWith("nobody answers at ");
-        assertThat(proxy.drift(running)).singleElement().asString().startsWith("nobody answers at ");
+        assertThat(applyResult.troubles()).singleElement().asString().startsWith("no answer from ");
+        assertThat(proxy.drift(running)).singleElement().asString().startsWith("no answer from ");
     }
 
     private ApplyResult applyBackends(String backends) throws InterruptedException {

@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.lease;
 
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.pharos.kvstore.proposal;
 
 import dev.pharos.kvstore.apply.AppliedResult;
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.error.NotLeaderException;
 import dev.pharos.raft.model.MemberSet;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.node.RaftNode;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -13,6 +13,7 @@ import dev.pharos.recipes.atomic.VersionedValue;
 import dev.pharos.recipes.retry.RetryingCommitter;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -83,7 +84,7 @@ public final class DistributedBarrier {
         Txn hold = Txn.when(Compare.absent(key), Compare.absent(refusalKey)).then(put);
         return committer
                 .commitAtMostOnce(hold)
-                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof CallOutcomeUnknownException
+                .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
                         ? refuse(refusalKey)
                                 .thenCompose(refused -> holdAsync(put))
                                 .exceptionallyCompose(retryFailure -> CompletableFuture.failedFuture(failure))

@@ -1,6 +1,5 @@
 package dev.pharos.recipes.contention;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -11,6 +10,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +78,7 @@ final class Contender {
     }
 
     private void fail(Throwable reason) {
-        result.completeExceptionally(Futures.unwrap(reason));
+        result.completeExceptionally(CompletionCause.of(reason));
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.pharos.recipes.contention;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -11,6 +10,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
@@ -126,7 +126,7 @@ public final class ContenderQueue {
         keys.commit(Txn.when(isEmpty).then(keys.puts(value))).whenComplete((response, failure) -> {
             if (failure != null) {
                 keys.release();
-                result.completeExceptionally(Futures.unwrap(failure));
+                result.completeExceptionally(CompletionCause.of(failure));
             } else if (!response.succeeded()) {
                 keys.discard();
                 result.complete(Optional.empty());

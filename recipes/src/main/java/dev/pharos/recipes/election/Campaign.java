@@ -1,10 +1,10 @@
 package dev.pharos.recipes.election;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.recipes.contention.ContenderQueue;
 import dev.pharos.recipes.contention.HeadPosition;
 import dev.pharos.recipes.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -49,7 +49,7 @@ final class Campaign {
         elected.whenComplete((position, failure) -> first.cancel(false));
         first.whenComplete((position, failure) -> {
             if (failure != null) {
-                onFailure(Futures.unwrap(failure));
+                onFailure(CompletionCause.of(failure));
             } else if (!elected.complete(position)) {
                 position.release();
             }

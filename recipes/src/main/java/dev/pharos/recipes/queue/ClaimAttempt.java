@@ -1,6 +1,5 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
@@ -12,6 +11,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ final class ClaimAttempt {
         return context.kv()
                 .commit(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
                 .thenApply(result -> claimed(alternatives, result))
-                .exceptionallyCompose(failure -> Futures.unwrap(failure) instanceof CallOutcomeUnknownException
+                .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
                         ? cancel().handle((ignored, cancelFailure) -> List.of())
                         : CompletableFuture.failedFuture(failure));
     }

@@ -9,6 +9,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -186,10 +187,10 @@ public final class ClaimedItem implements AutoCloseable {
 
     private CompletableFuture<Void> releaseWith(Operation... operations) {
         return endClaim(Txn.of(operations)).handle((isApplied, failure) -> {
-            if (failure == null || Futures.unwrap(failure) instanceof ClaimLostException) {
+            if (failure == null || CompletionCause.of(failure) instanceof ClaimLostException) {
                 return null;
             }
-            throw new CompletionException(Futures.unwrap(failure));
+            throw new CompletionException(CompletionCause.of(failure));
         });
     }
 

@@ -6,6 +6,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ final class NonIdempotentCommit {
         Futures.propagateCancellation(sent, response);
         sent.whenComplete((result, failure) -> {
             if (failure != null) {
-                handleFailure(Futures.unwrap(failure));
+                handleFailure(CompletionCause.of(failure));
             } else if (result.succeeded() || !ambiguous) {
                 response.complete(result);
             } else {
@@ -85,7 +86,7 @@ final class NonIdempotentCommit {
     private void findToken(Optional<TxnResult> refusal) {
         token.orElseThrow().findRevision(client).whenComplete((found, failure) -> {
             if (failure != null) {
-                handleFailure(Futures.unwrap(failure));
+                handleFailure(CompletionCause.of(failure));
             } else if (found.isPresent()) {
                 response.complete(new TxnResult(found.get(), true, List.of()));
             } else {

@@ -1,7 +1,7 @@
 package dev.pharos.recipes.retry;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.retry.ExponentialBackoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,7 @@ public final class RetryBackoff {
     public CompletableFuture<Void> after(Throwable failure) {
         immediateRetriesLeft = 0;
         backoff.skipTo(DELAY_AFTER_FAILURE);
-        boolean isTransient = Futures.unwrap(failure) instanceof CallFailedException call && call.isTransient();
+        boolean isTransient = CompletionCause.of(failure) instanceof CallFailedException call && call.isTransient();
         return next(isTransient ? Math.min(maxNanos, MAX_TRANSIENT_NANOS) : maxNanos);
     }
 

@@ -1,10 +1,10 @@
 package dev.pharos.recipes.retry;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.wire.error.CompletionCause;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +70,7 @@ public final class RetryingCall<A> {
             if (failure == null) {
                 result.complete(new RetryResult<>(value, ambiguous));
             } else {
-                handleFailure(Futures.unwrap(failure));
+                handleFailure(CompletionCause.of(failure));
             }
         });
         if (result.isDone()) {

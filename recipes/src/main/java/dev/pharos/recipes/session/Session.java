@@ -1,13 +1,13 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.retry.RetryBackoff;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,10 +177,10 @@ public final class Session implements AutoCloseable {
             if (failure == null) {
                 backoff.reset();
                 onGranted(granted);
-            } else if (Futures.unwrap(failure) instanceof CallFailedException call && call.isClientClosed()) {
+            } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
                 close();
             } else if (!isClosed()) {
-                onRequestFailed(Futures.unwrap(failure));
+                onRequestFailed(CompletionCause.of(failure));
                 backoff.after(failure)
                         .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor());
             }

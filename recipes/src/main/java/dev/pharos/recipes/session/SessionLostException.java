@@ -1,7 +1,7 @@
 package dev.pharos.recipes.session;
 
-import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 
 /** The session's lease is lost, or may be, and everything that was bound to it with it. */
@@ -21,7 +21,7 @@ public final class SessionLostException extends RuntimeException {
      * the lease, it is lost.
      */
     public static Throwable causeOf(Throwable failure) {
-        Throwable cause = Futures.unwrap(failure);
+        Throwable cause = CompletionCause.of(failure);
         boolean isLeaseLost = cause instanceof CallFailedException call && call.is(EtcdError.LEASE_NOT_FOUND);
         return isLeaseLost ? new SessionLostException("the session's lease doesn't exist any more", cause) : cause;
     }

@@ -1,11 +1,11 @@
 package dev.pharos.server.adapter;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.LeaderClient;
 import dev.pharos.server.peer.client.PeerClient;
 import dev.pharos.server.peer.client.PeerRejectedException;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;

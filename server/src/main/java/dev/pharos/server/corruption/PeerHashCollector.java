@@ -2,9 +2,9 @@ package dev.pharos.server.corruption;
 
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.cluster.ClusterMember;
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.peer.client.PeerClient;
+import dev.pharos.wire.error.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
+import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
 import io.grpc.KnownLength;
@@ -132,14 +133,11 @@ final class GrpcRequestValidator {
         }
 
         private Refused tooLarge(int length) {
-            return new Refused(
-                    Status.RESOURCE_EXHAUSTED.withDescription(
-                            "grpc: received message larger than max (" + length + " vs. " + bounds.maxBytes() + ")"),
-                    length);
+            return new Refused(GrpcRefusal.messageTooLarge(length, bounds.maxBytes()), length);
         }
 
         private static Status unreadable(Exception unreadable) {
-            return Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + reason(unreadable));
+            return GrpcRefusal.malformedRequest(reason(unreadable));
         }
 
         private static String reason(Exception unreadable) {

@@ -3,6 +3,7 @@ package dev.pharos.server.listen;
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
@@ -128,7 +129,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
             throw FloodGuard.flood(ctx, "a message in more than " + MAX_TINY_FRAMES + " tiny frames");
         }
         if (message.length > maxMessageBytes) {
-            refuse(ctx, stream, tooLarge(message.length));
+            refuse(ctx, stream, GrpcRefusal.messageTooLarge(message.length, maxMessageBytes));
             return data.readableBytes() + padding;
         }
         forward(ctx, streamId, message, data, endOfStream);
@@ -267,11 +268,6 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
                 account.setHeldBytes(heldBytes);
             }
         }
-    }
-
-    private Status tooLarge(long length) {
-        return Status.RESOURCE_EXHAUSTED.withDescription(
-                "grpc: received message larger than max (" + length + " vs. " + maxMessageBytes + ")");
     }
 
     private void refuseIncomplete(ChannelHandlerContext ctx) {

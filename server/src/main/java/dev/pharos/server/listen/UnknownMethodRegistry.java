@@ -1,5 +1,6 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -39,7 +40,7 @@ final class UnknownMethodRegistry extends HandlerRegistry {
 
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
-        Status refusal = Status.UNIMPLEMENTED.withDescription(describe(fullName));
+        Status refusal = refusalOf(fullName);
         MethodDescriptor<byte[], byte[]> method = MethodDescriptor.newBuilder(EMPTY, EMPTY)
                 .setType(MethodDescriptor.MethodType.UNKNOWN)
                 .setFullMethodName(fullName)
@@ -51,14 +52,14 @@ final class UnknownMethodRegistry extends HandlerRegistry {
         return ServerMethodDefinition.create(method, handler);
     }
 
-    private String describe(String fullName) {
+    private Status refusalOf(String fullName) {
         int slash = fullName.lastIndexOf('/');
         if (slash < 0) {
-            return "malformed method name: \"/" + fullName + "\"";
+            return Status.UNIMPLEMENTED.withDescription("malformed method name: \"/" + fullName + "\"");
         }
         String service = fullName.substring(0, slash);
         return services.contains(service)
-                ? "unknown method " + fullName.substring(slash + 1) + " for service " + service
-                : "unknown service " + service;
+                ? GrpcRefusal.unknownMethod(fullName.substring(slash + 1), service)
+                : GrpcRefusal.unknownService(service);
     }
 }

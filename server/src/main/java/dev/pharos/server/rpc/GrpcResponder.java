@@ -1,10 +1,10 @@
 package dev.pharos.server.rpc;
 
 import dev.pharos.kvstore.backend.BackendClosedException;
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;

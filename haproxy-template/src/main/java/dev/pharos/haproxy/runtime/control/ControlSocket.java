@@ -134,7 +134,7 @@ public final class ControlSocket {
             return channel;
         } catch (IOException failure) {
             channel.close();
-            throw new NotReachableException("nobody answers at " + name + ": " + failure.getMessage());
+            throw new NotReachableException("no answer from " + name + ": " + failure.getMessage());
         }
     }
 

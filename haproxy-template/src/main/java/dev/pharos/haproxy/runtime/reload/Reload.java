@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class Reload {
     private static final Logger LOG = System.getLogger(Reload.class.getName());
     private static final Duration HAND_OVER = Duration.ofSeconds(10);
-    private static final List<RuntimeCommand> WHO_AND_WHAT =
+    private static final List<RuntimeCommand> STATUS_COMMANDS =
             List.of(RuntimeCommand.ask("show info"), RuntimeCommand.ask("show servers state"));
 
     private final HaproxyWorker worker;
@@ -50,7 +50,7 @@ public final class Reload {
     private List<ServerState> statesOf(long process) throws IOException, InterruptedException {
         PollTimer timer = new PollTimer(HAND_OVER);
         while (true) {
-            List<String> answers = worker.ask(WHO_AND_WHAT);
+            List<String> answers = worker.ask(STATUS_COMMANDS);
             if (HaproxyVersion.process(answers.get(0)) == process) {
                 return ServerStateParser.parse(answers.get(1));
             }
@@ -64,7 +64,8 @@ public final class Reload {
      */
     private void saveServerState(ServerStateFile file, HaproxyConfig wanted) {
         try {
-            file.write(wanted, ServerStateParser.parse(worker.ask(WHO_AND_WHAT).get(1)));
+            file.write(
+                    wanted, ServerStateParser.parse(worker.ask(STATUS_COMMANDS).get(1)));
         } catch (IOException unwritten) {
             LOG.log(
                     Level.WARNING,

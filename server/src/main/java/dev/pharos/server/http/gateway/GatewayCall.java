@@ -5,6 +5,7 @@ import dev.pharos.server.http.json.InvalidJsonException;
 import dev.pharos.server.http.json.JsonObjectSplitter;
 import dev.pharos.server.http.json.ProtobufJsonReader;
 import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -226,15 +227,10 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private void send(Message request) {
         int bytes = request.getSerializedSize();
         if (bytes > maxMessageBytes) {
-            refuse(messageTooLarge(bytes, maxMessageBytes));
+            refuse(GrpcRefusal.messageTooLarge(bytes, maxMessageBytes));
         } else {
             call.sendMessage(request);
         }
-    }
-
-    static Status messageTooLarge(long bytes, int maxMessageBytes) {
-        return Status.RESOURCE_EXHAUSTED.withDescription(
-                "grpc: received message larger than max (" + bytes + " vs. " + maxMessageBytes + ")");
     }
 
     private void endRequests() {

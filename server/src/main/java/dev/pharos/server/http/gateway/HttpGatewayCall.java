@@ -3,6 +3,7 @@ package dev.pharos.server.http.gateway;
 import com.google.protobuf.Message;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.MethodDescriptor;
 import io.netty.buffer.ByteBuf;
 
@@ -32,7 +33,7 @@ final class HttpGatewayCall implements ExchangeListener {
         call.feed(bytes);
         int waiting = call.waitingBytes();
         if (waiting > settings.maxTextBytes()) {
-            call.refuse(GatewayCall.messageTooLarge(waiting, settings.maxMessageBytes()));
+            call.refuse(GrpcRefusal.messageTooLarge(waiting, settings.maxMessageBytes()));
         } else if (waiting > MAX_WAITING_BYTES && !call.hasSingleRequest() && !call.isReady()) {
             exchange.pauseBody();
         }

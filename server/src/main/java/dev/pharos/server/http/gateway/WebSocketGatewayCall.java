@@ -3,6 +3,7 @@ package dev.pharos.server.http.gateway;
 import com.google.protobuf.Message;
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
+import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -109,7 +110,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
         call.feed(bytes);
         int waiting = call.waitingBytes();
         if (waiting > settings.maxTextBytes()) {
-            call.refuse(GatewayCall.messageTooLarge(waiting, settings.maxMessageBytes()));
+            call.refuse(GrpcRefusal.messageTooLarge(waiting, settings.maxMessageBytes()));
         } else if (waiting > 0 && !call.hasSingleRequest() && !call.isReady()) {
             ctx.channel().config().setAutoRead(false);
         }

@@ -1,10 +1,10 @@
 package dev.pharos.server.peer.handler;
 
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.operations.DowngradeOperations;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.wire.error.CompletionCause;
 import org.jspecify.annotations.Nullable;
 
 /** Tells a joining member whether a downgrade of the cluster is in progress. */

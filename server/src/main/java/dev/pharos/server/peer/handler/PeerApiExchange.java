@@ -1,11 +1,11 @@
 package dev.pharos.server.peer.handler;
 
-import dev.pharos.kvstore.model.CompletionCause;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.server.http.exchange.BodyAggregator;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

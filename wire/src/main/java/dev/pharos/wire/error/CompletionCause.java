@@ -1,4 +1,4 @@
-package dev.pharos.kvstore.model;
+package dev.pharos.wire.error;
 
 import java.util.concurrent.CompletionException;
 
