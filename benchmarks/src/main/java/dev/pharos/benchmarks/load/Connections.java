@@ -1,13 +1,18 @@
 package dev.pharos.benchmarks.load;
 
+import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -33,9 +38,17 @@ public final class Connections implements AutoCloseable {
 
     /** Opens the connections and waits until all are ready. */
     public Connections(Endpoint endpoint, int count) throws InterruptedException {
+        this(endpoint, count, InsecureChannelCredentials.create(), new Metadata());
+    }
+
+    /** Opens connections that may use TLS, and that add these headers to each call. */
+    Connections(Endpoint endpoint, int count, ChannelCredentials tls, Metadata headers) throws InterruptedException {
         for (int i = 0; i < count; i++) {
-            channels.add(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                    .usePlaintext()
+            channels.add(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port(), tls)
+                    .intercept(
+                            headers.keys().isEmpty()
+                                    ? List.of()
+                                    : List.of(MetadataUtils.newAttachHeadersInterceptor(headers)))
                     .eventLoopGroup(loop)
                     .channelType(EpollSocketChannel.class)
                     .directExecutor()
@@ -64,6 +77,22 @@ public final class Connections implements AutoCloseable {
                 Thread.sleep(1);
             }
         }
+    }
+
+    /** Logs in, and returns the headers with the token. */
+    Metadata logIn(String user, String password) {
+        AuthenticateRequest request = AuthenticateRequest.newBuilder()
+                .setName(user)
+                .setPassword(password)
+                .build();
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                AuthGrpc.newBlockingStub(channels.get(0))
+                        .withDeadlineAfter(CONNECT_SECONDS, TimeUnit.SECONDS)
+                        .authenticate(request)
+                        .getToken());
+        return headers;
     }
 
     public int count() {

@@ -4,8 +4,14 @@ import com.google.protobuf.ByteString;
 import dev.pharos.benchmarks.load.Requests.ReadKind;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -27,7 +33,9 @@ public final class LoadMain {
             "keys",
             "key-bytes",
             "value-bytes",
-            "limit");
+            "limit",
+            "cacert",
+            "user");
 
     private final Options options;
 
@@ -35,7 +43,7 @@ public final class LoadMain {
         this.options = options;
     }
 
-    public static void main(String[] arguments) throws InterruptedException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         if (arguments.length % 2 == 0) {
             out.println("usage: put|get|get-serializable|list|txn|grant|keep-alive [--option value]...");
@@ -46,14 +54,14 @@ public final class LoadMain {
         out.println(new LoadMain(options).run(arguments[0]));
     }
 
-    private String run(String kind) throws InterruptedException {
+    private String run(String kind) throws IOException, InterruptedException {
         Endpoint endpoint = Endpoint.parse(options.text("endpoint", "127.0.0.1:2379"));
         Traffic traffic = traffic(kind);
         LoadLength length = new LoadLength(
                 options.number("total", Long.MAX_VALUE),
                 LoadLength.seconds(options.number("seconds", 10)).atMost());
         long pid = options.number("pid", 0);
-        try (Connections connections = new Connections(endpoint, (int) options.number("connections", 100))) {
+        try (Connections connections = connect(endpoint)) {
             double before = pid == 0 ? 0 : ProcessUsage.of(pid).cpuSeconds();
             ThreadUsage threads =
                     ThreadUsage.of(pid == 0 ? ProcessHandle.current().pid() : pid);
@@ -66,6 +74,22 @@ public final class LoadMain {
             List<String> lines = ThreadUsage.of(pid).since(threads, Math.max(1, result.answers()));
             return describe(result) + describe(pid, before, result) + "\n" + String.join("\n", lines);
         }
+    }
+
+    private Connections connect(Endpoint endpoint) throws IOException, InterruptedException {
+        ChannelCredentials tls = options.has("cacert")
+                ? TlsChannelCredentials.newBuilder()
+                        .trustManager(new File(options.text("cacert", "")))
+                        .build()
+                : InsecureChannelCredentials.create();
+        Metadata headers = new Metadata();
+        if (options.has("user")) {
+            String[] login = options.text("user", "").split(":", 2);
+            try (Connections first = new Connections(endpoint, 1, tls, headers)) {
+                headers = first.logIn(login[0], login.length > 1 ? login[1] : "");
+            }
+        }
+        return new Connections(endpoint, (int) options.number("connections", 100), tls, headers);
     }
 
     private Traffic traffic(String kind) {
