@@ -100,7 +100,8 @@ public final class RunningCommand implements AutoCloseable {
     private String setting(Flag flag) {
         boolean isSecret = flag.name().equals("password") || flag.name().equals("auth-jwt-token");
         String value = isSecret && !arguments.string(flag.name()).isEmpty() ? "***" : arguments.string(flag.name());
-        return CommonFlags.variable(flag.name()) + "=" + value;
+        return CommonFlags.variable(flag.name()) + "="
+                + (flag.name().equals("user") ? value.replaceFirst(":.*", ":***") : value);
     }
 
     /**

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ final class GoldenTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"keys", "txn", "leases", "members", "endpoints", "arguments"})
+    @ValueSource(strings = {"keys", "txn", "leases", "members", "endpoints", "arguments", "users"})
     void the_output_matches_that_of_etcdctl(String name) throws IOException, InterruptedException {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"))) {
             compare(name, names(cluster), Map.of());
@@ -87,25 +88,50 @@ final class GoldenTest {
         }
     }
 
-    /** Our servers have no users yet. */
+    /** The original tool has neither this command nor these hints and flags. */
     @Test
-    void users_and_roles_are_printed_as_by_etcdctl() throws IOException, InterruptedException {
-        RealEtcd.assumeRecent();
-        try (RealEtcd etcd = RealEtcd.start(folder)) {
-            compare("users", names(etcd), Map.of());
+    void missing_permissions_are_explained() throws IOException, InterruptedException {
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4")) {
+            for (String setup : List.of(
+                    "user add root:pw",
+                    "user add app:pw",
+                    "role add app",
+                    "role grant-permission app read a/ --prefix",
+                    "user grant-role app app",
+                    "auth enable")) {
+                run(cluster, setup);
+            }
+            String app = " --user=app --password-file=" + Files.writeString(folder.resolve("password"), "old\npw\n");
+            String grants = "; its role \"app\" grants read [a/, a0)\n";
+
+            assertThat(run(cluster, "auth can-i app read a/b/ --prefix" + app))
+                    .isEqualTo(new ProgramResult(0, "yes\n", ""));
+            assertThat(run(cluster, "auth can-i app write a/b" + app))
+                    .isEqualTo(new ProgramResult(1, "no\nuser \"app\" may not write a/b" + grants, ""));
+            assertThat(run(cluster, "auth can-i root write b --user=root:pw").out())
+                    .isEqualTo("yes\n");
+            for (String command : List.of("get b", "watch b")) {
+                assertThat(run(cluster, command + app).err()).contains("Hint: user \"app\" may not read b" + grants);
+            }
         }
     }
 
-    /** Our servers have no users yet. */
+    private static ProgramResult run(LocalCluster cluster, String words) throws IOException, InterruptedException {
+        return EtcdctlProgram.inProcess()
+                .run(
+                        List.of((words + " --dial-timeout=30s --command-timeout=30s --endpoints=" + cluster.endpoint())
+                                .split(" ", -1)),
+                        "");
+    }
+
     @Test
     void an_expired_token_is_replaced() throws IOException, InterruptedException {
-        RealEtcd.assumeRecent();
-        try (RealEtcd etcd = RealEtcd.start(folder, "--auth-token-ttl=1")) {
-            compare("tokens", names(etcd), Map.of());
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"), "--auth-token-ttl=2")) {
+            compare("tokens", names(cluster), Map.of());
         }
     }
 
-    /** Our servers have no TLS yet. */
+    /** The messages contain the TLS alerts of a Go server. */
     @Test
     void tls_errors_are_printed_as_by_etcdctl() throws IOException, InterruptedException {
         RealEtcd.assumeRecent();

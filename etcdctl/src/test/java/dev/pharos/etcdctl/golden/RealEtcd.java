@@ -33,15 +33,6 @@ final class RealEtcd implements AutoCloseable {
                 "skipped: " + EtcdProcess.program() + " is older than 3.6; name another with -Dpharos.etcd=FILE");
     }
 
-    /**
-     * Starts a server with an empty data directory, and waits until it serves.
-     *
-     * @param flags additional flags
-     */
-    static RealEtcd start(Path folder, String... flags) {
-        return start(folder, "http", Optional.empty(), flags);
-    }
-
     /** Starts a server that requires TLS, and checks it with a client that has these options. */
     static RealEtcd startSecure(Path folder, TlsOptions client, String... flags) {
         return start(folder, "https", Optional.of(client), flags);

@@ -1,5 +1,7 @@
 package dev.pharos.server.tls;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import dev.pharos.wire.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -28,9 +30,11 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -46,6 +50,7 @@ public record CertificateAuthority(Identity identity) {
     /** Certificates are backdated, for machines whose clocks are behind. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
+    private static final String SIGNATURE = "SHA256withECDSA";
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private enum Kind {
@@ -65,6 +70,21 @@ public record CertificateAuthority(Identity identity) {
      */
     public Identity issue(String commonName, List<String> hosts, Duration validity) {
         return generate(Kind.LEAF, commonName, hosts, validity, identity);
+    }
+
+    /** Replaces a revocation list by one with these certificates, in DER: etcd reads no other format. */
+    public void writeRevocationList(List<Identity> revoked, Path file) {
+        Date now = Date.from(Instant.now());
+        X509v2CRLBuilder list = new JcaX509v2CRLBuilder(identity.chain().get(0), now);
+        revoked.forEach(each -> list.addCRLEntry(each.chain().get(0).getSerialNumber(), now, 0));
+        try {
+            replace(
+                    file,
+                    list.build(new JcaContentSignerBuilder(SIGNATURE).build(identity.key()))
+                            .getEncoded());
+        } catch (IOException | OperatorCreationException failure) {
+            throw new IllegalStateException("cannot write " + file + ": " + failure, failure);
+        }
     }
 
     static Identity selfSigned(List<String> hosts, Duration validity) {
@@ -93,8 +113,8 @@ public record CertificateAuthority(Identity identity) {
                     Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(keys.getPublic()));
             builder.addExtension(Extension.authorityKeyIdentifier, false, ids.createAuthorityKeyIdentifier(issuerKey));
             addUsage(builder, kind, hosts);
-            ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA")
-                    .build(issuer == null ? keys.getPrivate() : issuer.key());
+            ContentSigner signer =
+                    new JcaContentSignerBuilder(SIGNATURE).build(issuer == null ? keys.getPrivate() : issuer.key());
             return new Identity(
                     keys.getPrivate(),
                     List.of(new JcaX509CertificateConverter().getCertificate(builder.build(signer))));
@@ -132,12 +152,17 @@ public record CertificateAuthority(Identity identity) {
     }
 
     private static void writePem(Path file, String type, byte[] content) throws IOException {
+        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
+        replace(file, ("-----BEGIN " + type + "-----\n" + text + "\n-----END " + type + "-----\n").getBytes(US_ASCII));
+    }
+
+    private static void replace(Path file, byte[] content) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        Path temporary = Files.createTempFile(folder, "pem", ".tmp");
-        Files.writeString(temporary, "-----BEGIN " + type + "-----\n" + text + "\n-----END " + type + "-----\n");
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(
+                Files.write(Files.createTempFile(folder, "new", ".tmp"), content),
+                file,
+                StandardCopyOption.ATOMIC_MOVE);
     }
 }

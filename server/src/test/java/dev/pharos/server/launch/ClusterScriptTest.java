@@ -37,6 +37,24 @@ class ClusterScriptTest {
     }
 
     @Test
+    void a_secure_cluster_needs_tls_and_a_user_also_after_it_has_grown() throws Exception {
+        try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder)) {
+            Assumptions.assumeTrue(scriptFolder.shell("hash openssl curl").exitCode() == 0, "needs openssl and curl");
+            done(scriptFolder.run("start", "--secure", "1"));
+            done(scriptFolder.run("add"));
+
+            assertThat(scriptFolder.status()).extracting(Row::role).containsExactlyInAnyOrder("leader", "follower");
+            Ended calls = done(scriptFolder.shell("""
+                    . pharos-cluster/env
+                    post() { curl -s --noproxy '*' --cacert "$ETCDCTL_CACERT" "${ETCDCTL_ENDPOINTS#*,}$1" -d "$2"; }
+                    post /v3/kv/range '{"key":"YQ=="}'
+                    post /v3/auth/authenticate '{"name":"root","password":"'$(<"$ETCDCTL_PASSWORD_FILE")'"}'
+                    """));
+            assertThat(calls.out()).contains("user name is empty", "\"token\":");
+        }
+    }
+
+    @Test
     void a_cluster_is_started_once_shown_stopped_and_started_again_with_its_data() throws Exception {
         try (ClusterScriptFolder scriptFolder = ClusterScriptFolder.in(folder)) {
             done(scriptFolder.run("start", "3", "--", "--snapshot-count", "500"));

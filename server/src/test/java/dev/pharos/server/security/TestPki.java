@@ -11,15 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.List;
 import javax.net.ssl.SSLException;
-import org.bouncycastle.cert.X509v2CRLBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /** A CA with its files in a folder: its own certificate, a revocation list, and the certificate of a member. */
@@ -56,21 +50,7 @@ final class TestPki {
 
     /** Replaces the revocation list. */
     void revoke(Identity... revoked) {
-        Date now = Date.from(Instant.now());
-        X509v2CRLBuilder list =
-                new JcaX509v2CRLBuilder(authority.identity().chain().get(0), now);
-        for (Identity identity : revoked) {
-            list.addCRLEntry(identity.chain().get(0).getSerialNumber(), now, 0);
-        }
-        try {
-            replace(
-                    "crl",
-                    list.build(new JcaContentSignerBuilder("SHA256withECDSA")
-                                    .build(authority.identity().key()))
-                            .getEncoded());
-        } catch (IOException | OperatorCreationException failure) {
-            throw new AssertionError(failure);
-        }
+        authority.writeRevocationList(List.of(revoked), file("crl"));
     }
 
     void replace(String name, byte[] content) throws IOException {
