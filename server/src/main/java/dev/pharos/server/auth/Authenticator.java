@@ -29,6 +29,7 @@ import java.time.Clock;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLSession;
 
 /** Finds out who a client is: logs users in, and reads the token or the certificate of each call. Thread-safe. */
@@ -37,6 +38,12 @@ public final class Authenticator implements AutoCloseable {
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
     private static final String BEARER = "Bearer ";
 
+    /** Memory for the logins in progress, also those whose clients have given up: more than 10,000 usual ones. */
+    private static final int MAX_LOGIN_BYTES = 24 << 20;
+
+    private static final int LOGIN_OVERHEAD_BYTES = 2048;
+
+    private final Semaphore loginBytes = new Semaphore(MAX_LOGIN_BYTES);
     private final MemberContext member;
     private final TokenProvider tokens;
     private final PasswordVerifier passwords;
@@ -81,6 +88,11 @@ public final class Authenticator implements AutoCloseable {
                 () -> forwarded != null ? forwarded : JsonGateway.addressText(remote));
     }
 
+    /** Whether members learn of tokens from the log, so that one that lags may not know a valid token yet. */
+    public boolean hasTokensInLog() {
+        return tokens instanceof SimpleTokenProvider;
+    }
+
     /** Whether the certificate of a connection names a user, which is only honoured over gRPC. */
     public boolean namesUser(SSLSession session) {
         return trustsCommonNames
@@ -93,10 +105,15 @@ public final class Authenticator implements AutoCloseable {
         AuthOperations.requireSmall(request);
         String name = request.getName();
         ByteString password = PasswordHashes.truncate(request.getPasswordBytes());
+        int bytes = LOGIN_OVERHEAD_BYTES + 2 * name.length();
+        if (!loginBytes.tryAcquire(bytes)) {
+            throw new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS, "too many logins are in progress");
+        }
         return member.reads()
                 .confirm()
                 .thenCompose(
                         confirmed -> logIn(new PasswordVerifier.Attempt(address, name, password, passwordHashOf(name))))
+                .whenComplete((token, failure) -> loginBytes.release(bytes))
                 .thenApply(token -> AuthenticateResponse.newBuilder()
                         .setHeader(member.header())
                         .setToken(token)

@@ -44,6 +44,10 @@ final class PasswordVerifier implements AutoCloseable {
 
     private final int cost;
     private final ExecutorService threads;
+
+    /** Apart from the logins, so that guesses can't keep an administrator from changing a password. */
+    private final ExecutorService newPasswordThread = startThreads(1);
+
     private final HashFunction hmac;
     private final LoginThrottle perUser = new LoginThrottle(10, Duration.ofSeconds(1), System::nanoTime);
     private final LoginThrottle perAddress = new LoginThrottle(100, Duration.ofMillis(200), System::nanoTime);
@@ -65,20 +69,22 @@ final class PasswordVerifier implements AutoCloseable {
 
     /** Starts a verifier that uses half of the processors at most. */
     static PasswordVerifier start(int cost) {
-        int count = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         return new PasswordVerifier(
-                cost,
-                new ThreadPoolExecutor(
-                        count,
-                        count,
-                        0,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_WAITING),
-                        new DefaultThreadFactory("password-hash", true)));
+                cost, startThreads(Math.max(1, Runtime.getRuntime().availableProcessors() / 2)));
+    }
+
+    private static ExecutorService startThreads(int count) {
+        return new ThreadPoolExecutor(
+                count,
+                count,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                new DefaultThreadFactory("password-hash", true));
     }
 
     CompletionStage<ByteString> hash(ByteString password) {
-        return CompletableFuture.supplyAsync(() -> PasswordHashes.hash(password, cost), threads);
+        return CompletableFuture.supplyAsync(() -> PasswordHashes.hash(password, cost), newPasswordThread);
     }
 
     /** Returns whether the password is right. Fails if the source has guessed too often, or too many checks wait. */
@@ -108,11 +114,10 @@ final class PasswordVerifier implements AutoCloseable {
                 : CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run);
         return CompletableFuture.supplyAsync(check, turn)
                 .thenCompose(result -> result)
-                .thenApply(isRight -> {
-                    if (isRight) {
+                .whenComplete((isRight, notChecked) -> {
+                    if (notChecked != null || isRight) {
                         throttle.refund(source);
                     }
-                    return isRight;
                 });
     }
 
@@ -153,5 +158,6 @@ final class PasswordVerifier implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        newPasswordThread.shutdownNow();
     }
 }

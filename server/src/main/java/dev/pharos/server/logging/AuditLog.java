@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
@@ -21,12 +22,19 @@ import java.util.stream.IntStream;
 public final class AuditLog implements AutoCloseable {
     private static final int MAX_QUEUED_LINES = 65_536;
     private static final long MAX_QUEUED_CHARS = 8L << 20;
+    private static final int MAX_ANONYMOUS_PER_SECOND = 20;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final LogLineQueue queue = new LogLineQueue(MAX_QUEUED_LINES, MAX_QUEUED_CHARS);
     private final LogThrottle lossLog = new LogThrottle();
     private final LongConsumer onLost;
     private final ServerLog log;
+
+    /** Guarded by {@code this}, like the fields below. */
+    private long secondStartNanos = System.nanoTime();
+
+    private int anonymousThisSecond;
+    private long skippedAnonymous;
 
     /**
      * Opens the file for appending.
@@ -48,6 +56,28 @@ public final class AuditLog implements AutoCloseable {
         if (!queue.offer(line(record))) {
             reportLoss(1, "the disk doesn't keep up");
         }
+    }
+
+    /**
+     * Queues the record of a call without a user, unless there are many: anyone could rotate the history away with
+     * them. The next one that is written says how many were skipped.
+     */
+    public synchronized void writeAnonymous(Map<String, Object> record) {
+        long now = System.nanoTime();
+        if (now - secondStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
+            secondStartNanos = now;
+            anonymousThisSecond = 0;
+        }
+        if (++anonymousThisSecond > MAX_ANONYMOUS_PER_SECOND) {
+            skippedAnonymous++;
+            return;
+        }
+        Map<String, Object> counted = new LinkedHashMap<>(record);
+        if (skippedAnonymous > 0) {
+            counted.put("skipped-anonymous", skippedAnonymous);
+            skippedAnonymous = 0;
+        }
+        write(counted);
     }
 
     private static String line(Map<String, Object> record) {

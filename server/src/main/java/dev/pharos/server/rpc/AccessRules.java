@@ -1,5 +1,6 @@
 package dev.pharos.server.rpc;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.validation.RequestValidator;
@@ -15,6 +16,8 @@ import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
@@ -26,7 +29,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * What each gRPC method requires of its caller while authentication is enabled. A method without a rule keeps the
@@ -63,26 +65,26 @@ final class AccessRules {
     /** As in etcd, an invalid request is reported as such, whoever sends it. */
     private void addKeyRules(int maxTxnOperations) {
         for (var method : List.of(KVGrpc.getRangeMethod(), KVGrpc.getRangeStreamMethod())) {
-            read(method, (caller, request) -> {
+            read(method, (authorizer, request) -> {
                 RequestValidator.validateRange(request);
-                caller.checkRange(request);
+                authorizer.checkRange(request);
             });
         }
-        check(KVGrpc.getPutMethod(), (caller, request) -> {
+        check(KVGrpc.getPutMethod(), (authorizer, request) -> {
             RequestValidator.validatePut(request);
-            caller.checkPut(request);
+            authorizer.checkPut(request);
         });
-        check(KVGrpc.getDeleteRangeMethod(), (caller, request) -> {
+        check(KVGrpc.getDeleteRangeMethod(), (authorizer, request) -> {
             RequestValidator.validateDeleteRange(request);
-            caller.checkDelete(request);
+            authorizer.checkDelete(request);
         });
-        add(KVGrpc.getTxnMethod(), TxnValidator::isReadOnly, (caller, request) -> {
+        add(KVGrpc.getTxnMethod(), TxnValidator::isReadOnly, (authorizer, request) -> {
             TxnValidator.validateOperations(request, maxTxnOperations);
-            caller.checkTxn(request);
+            authorizer.checkTxn(request);
         });
-        check(WatchGrpc.getWatchMethod(), (caller, request) -> {
+        check(WatchGrpc.getWatchMethod(), (authorizer, request) -> {
             if (request.hasCreateRequest()) {
-                caller.require(
+                authorizer.require(
                         Access.READ, WatchSpec.from(request.getCreateRequest()).range());
             }
         });
@@ -90,32 +92,32 @@ final class AccessRules {
 
     private void addLeaseRules() {
         require(Authorizer::requireUser, LeaseGrpc.getLeaseGrantMethod());
-        check(LeaseGrpc.getLeaseRevokeMethod(), (caller, request) -> {
-            caller.requireUser();
-            caller.requireLease(Access.WRITE, request.getID());
+        check(LeaseGrpc.getLeaseRevokeMethod(), (authorizer, request) -> {
+            authorizer.requireUser();
+            authorizer.requireLease(Access.WRITE, request.getID());
         });
-        check(LeaseGrpc.getLeaseKeepAliveMethod(), (caller, request) -> {
-            caller.requireUser();
-            caller.requireLease(Access.WRITE, request.getID());
+        check(LeaseGrpc.getLeaseKeepAliveMethod(), (authorizer, request) -> {
+            authorizer.requireUser();
+            authorizer.requireLease(Access.WRITE, request.getID());
         });
-        read(LeaseGrpc.getLeaseTimeToLiveMethod(), (caller, request) -> {
-            caller.requireUser();
+        read(LeaseGrpc.getLeaseTimeToLiveMethod(), (authorizer, request) -> {
+            authorizer.requireUser();
             if (request.getKeys()) {
-                caller.requireLease(Access.READ, request.getID());
+                authorizer.requireLease(Access.READ, request.getID());
             }
         });
-        check(LeaseGrpc.getLeaseLeasesMethod(), (caller, request) -> {
-            caller.requireUser();
-            caller.requireAllLeases(Access.READ);
+        check(LeaseGrpc.getLeaseLeasesMethod(), (authorizer, request) -> {
+            authorizer.requireUser();
+            authorizer.requireAllLeases(Access.READ);
         });
     }
 
     private void addAuthRules() {
         require(anyone -> {}, AuthGrpc.getAuthenticateMethod(), AuthGrpc.getAuthStatusMethod());
-        read(AuthGrpc.getUserGetMethod(), (caller, request) -> caller.requireRootOrUser(request.getName()));
-        read(AuthGrpc.getRoleGetMethod(), (caller, request) -> caller.requireRootOrRole(request.getRole()));
-        read(AuthGrpc.getUserListMethod(), (caller, request) -> caller.requireRoot());
-        read(AuthGrpc.getRoleListMethod(), (caller, request) -> caller.requireRoot());
+        read(AuthGrpc.getUserGetMethod(), (authorizer, request) -> authorizer.requireRootOrUser(request.getName()));
+        read(AuthGrpc.getRoleGetMethod(), (authorizer, request) -> authorizer.requireRootOrRole(request.getRole()));
+        read(AuthGrpc.getUserListMethod(), (authorizer, request) -> authorizer.requireRoot());
+        read(AuthGrpc.getRoleListMethod(), (authorizer, request) -> authorizer.requireRoot());
         require(
                 Authorizer::requireRoot,
                 AuthGrpc.getAuthEnableMethod(),
@@ -133,10 +135,10 @@ final class AccessRules {
 
     private void addAdminRules() {
         require(Authorizer::requireUser, ClusterGrpc.getMemberListMethod(), MaintenanceGrpc.getStatusMethod());
-        check(MaintenanceGrpc.getAlarmMethod(), (caller, request) -> {
-            caller.requireUser();
+        check(MaintenanceGrpc.getAlarmMethod(), (authorizer, request) -> {
+            authorizer.requireUser();
             if (request.getAction() != AlarmRequest.AlarmAction.GET) {
-                caller.requireRoot();
+                authorizer.requireRoot();
             }
         });
         require(
@@ -154,26 +156,53 @@ final class AccessRules {
                 MaintenanceGrpc.getDowngradeMethod());
     }
 
-    /** These services work on ordinary keys, and each of their reads and writes is checked for their caller. */
+    /**
+     * These services work on ordinary keys, and each of their reads and writes is checked once more when it is made.
+     */
     private void addCoordinationRules() {
-        AccessRule<Object> rule = new AccessRule<>(
-                (caller, request) -> caller.requireCurrentUser(),
-                request -> false,
-                CoordinationErrorMapper::toGrpcException);
-        Stream.of(
-                        LockGrpc.getLockMethod(),
-                        LockGrpc.getUnlockMethod(),
-                        ElectionGrpc.getCampaignMethod(),
-                        ElectionGrpc.getProclaimMethod(),
-                        ElectionGrpc.getLeaderMethod(),
-                        ElectionGrpc.getObserveMethod(),
-                        ElectionGrpc.getResignMethod())
-                .forEach(method -> rules.put(method.getFullMethodName(), rule));
+        coordinate(LockGrpc.getLockMethod(), (authorizer, request) -> checkContender(authorizer, request.getName()));
+        coordinate(
+                ElectionGrpc.getCampaignMethod(),
+                (authorizer, request) -> checkContender(authorizer, request.getName()));
+        coordinate(LockGrpc.getUnlockMethod(), (authorizer, request) -> checkOwnKey(authorizer, request.getKey()));
+        coordinate(
+                ElectionGrpc.getProclaimMethod(),
+                (authorizer, request) ->
+                        checkOwnKey(authorizer, request.getLeader().getKey()));
+        coordinate(
+                ElectionGrpc.getResignMethod(),
+                (authorizer, request) ->
+                        checkOwnKey(authorizer, request.getLeader().getKey()));
+        for (var method : List.of(ElectionGrpc.getLeaderMethod(), ElectionGrpc.getObserveMethod())) {
+            coordinate(method, (authorizer, request) -> authorizer.require(Access.READ, queueOf(request.getName())));
+        }
+    }
+
+    private static void checkContender(Authorizer authorizer, ByteString name) {
+        authorizer.require(Access.READ, queueOf(name));
+        authorizer.require(Access.WRITE, queueOf(name));
+    }
+
+    /** The service itself reports a missing key. */
+    private static void checkOwnKey(Authorizer authorizer, ByteString key) {
+        if (!key.isEmpty()) {
+            authorizer.require(Access.WRITE, KeyRange.from(key, ByteString.EMPTY));
+        }
+    }
+
+    private static KeyRange queueOf(ByteString name) {
+        return KeyRange.prefix(Bytes.fromByteString(name).concat(Bytes.fromUtf8("/")));
+    }
+
+    private <Q> void coordinate(MethodDescriptor<Q, ?> method, BiConsumer<Authorizer, Q> check) {
+        rules.put(
+                method.getFullMethodName(),
+                new AccessRule<>(check, request -> false, CoordinationErrorMapper::toGrpcException));
     }
 
     private void require(Consumer<Authorizer> requirement, MethodDescriptor<?, ?>... methods) {
         for (MethodDescriptor<?, ?> method : methods) {
-            check(method, (caller, request) -> requirement.accept(caller));
+            check(method, (authorizer, request) -> requirement.accept(authorizer));
         }
     }
 

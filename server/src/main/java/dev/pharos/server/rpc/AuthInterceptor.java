@@ -7,7 +7,6 @@ import dev.pharos.server.auth.Authenticator;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.wire.error.EtcdError;
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -16,8 +15,13 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +38,9 @@ public final class AuthInterceptor implements ServerInterceptor {
 
     /** How much more memory than bytes a request with many small fields may take. */
     private static final int PARSED_WEIGHT = 32;
+
+    private static final Set<EtcdError> LAG_ERRORS =
+            Set.of(EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
 
     /** A service that answers a refused request inside its stream, which stays open. */
     interface RefusalListener {
@@ -69,16 +76,22 @@ public final class AuthInterceptor implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         MethodDescriptor<Q, A> method = call.getMethodDescriptor();
         ClientCredentials credentials = authenticator.credentialsOf(call.getAttributes(), headers);
-        CallAudit audit = auditLog == null ? null : new CallAudit(auditLog, method.getFullMethodName(), credentials);
+        CallAudit audit = auditLog == null
+                ? null
+                : new CallAudit(auditLog, method.getFullMethodName(), credentials, member.auth());
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(call, member, rules.of(method), credentials, audit);
-        return new AuthorizingListener<>(authorized, credentials.newContext(), next.startCall(authorized, headers));
+        return new AuthorizingListener<>(authorized, credentials, next.startCall(authorized, headers));
     }
 
     /** Passes the allowed requests on. The service sees a refused call as a cancelled one. */
     private final class AuthorizingListener<Q> extends ServerCall.Listener<Q> {
         private final AuthorizedCall<Q, ?> call;
-        private final Context context;
+        private final ClientCredentials credentials;
         private final ServerCall.Listener<Q> service;
+
+        /** The event loop of the call. A wait ends on a thread of Raft, which must not do the work of clients. */
+        private final Executor loop =
+                Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), ForkJoinPool.commonPool());
 
         /**
          * Orders gRPC's callbacks and the end of a wait, which comes from another thread. Null until the first wait.
@@ -89,9 +102,9 @@ public final class AuthInterceptor implements ServerInterceptor {
         private boolean isHalfClosePending;
         private boolean isCancelled;
 
-        AuthorizingListener(AuthorizedCall<Q, ?> call, Context context, ServerCall.Listener<Q> service) {
+        AuthorizingListener(AuthorizedCall<Q, ?> call, ClientCredentials credentials, ServerCall.Listener<Q> service) {
             this.call = call;
-            this.context = context;
+            this.credentials = credentials;
             this.service = service;
         }
 
@@ -112,10 +125,15 @@ public final class AuthInterceptor implements ServerInterceptor {
                     return;
                 }
                 Optional<RequestRejectedException> refusal = call.authorize(request);
-                if (refusal.isEmpty() || !catchUp(request)) {
+                if (refusal.isEmpty() || !mayBeDueToLag(refusal.get().error()) || !catchUp(request)) {
                     deliver(request, refusal);
                 }
             });
+        }
+
+        private boolean mayBeDueToLag(EtcdError error) {
+            return LAG_ERRORS.contains(error)
+                    || (error == EtcdError.INVALID_AUTH_TOKEN && authenticator.hasTokensInLog());
         }
 
         /** Starts to wait for the second check. Returns false if there will be none. */
@@ -130,10 +148,14 @@ public final class AuthInterceptor implements ServerInterceptor {
                         call.end(GrpcResponder.toStatusException(failure).getStatus(), new Metadata()));
             }
             isWaiting = true;
-            Future<?> unused = member.reads().confirm().whenComplete((confirmed, failure) -> {
-                waitingBytes.release(bytes);
-                inOrder(() -> resume(request));
-            });
+            Future<?> unused = member.reads()
+                    .confirm()
+                    .whenCompleteAsync(
+                            (confirmed, failure) -> {
+                                waitingBytes.release(bytes);
+                                inOrder(() -> resume(request));
+                            },
+                            loop);
             return true;
         }
 
@@ -164,11 +186,14 @@ public final class AuthInterceptor implements ServerInterceptor {
             inOrder(this::halfClose);
         }
 
-        /** gRPC runs a method with a single request at this point, so this is where it needs the credentials. */
+        /**
+         * gRPC runs a method with a single request at this point, so this is where it needs the credentials. It holds
+         * the request back until then, so a client can't have it authorized early and run later.
+         */
         private void halfClose() {
             isHalfClosePending = isWaiting;
             if (!isWaiting && !isCancelled && !call.isEnded()) {
-                context.run(service::onHalfClose);
+                credentials.newContext().run(service::onHalfClose);
             }
         }
 

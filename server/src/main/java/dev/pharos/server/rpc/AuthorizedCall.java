@@ -1,6 +1,7 @@
 package dev.pharos.server.rpc;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
@@ -9,6 +10,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.rpc.AccessRules.AccessRule;
+import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.value.Bytes;
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     /** With this code, clients create their watches again, and only those that are no longer allowed fail. */
-    private static final Status PERMISSIONS_CHANGED =
-            Status.UNAVAILABLE.withDescription("the user's permissions have changed; create the watches again");
+    private static final Status PERMISSIONS_CHANGED = Status.UNAVAILABLE.withDescription(
+            "the user's permissions or password have changed; create the watches again");
 
     private final MemberContext member;
     private final AccessRule<Q> rule;
@@ -40,6 +42,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
 
     private @Nullable Q read;
     private String watcher = "";
+    private Optional<ByteString> watcherPassword = Optional.empty();
 
     /** Covers all watches that were created on this stream; null if there were none. */
     private @Nullable UserPermissions watched;
@@ -61,21 +64,24 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     synchronized Optional<RequestRejectedException> authorize(Q request) {
         AuthState state = member.auth();
         Authorizer authorizer = new Authorizer(state, member.applied().leases(), credentials);
+        boolean isAllowed = false;
         try {
             recheck(state);
             if (state.isEnabled()) {
                 rule.check().accept(authorizer, request);
             }
+            isAllowed = true;
         } catch (RequestRejectedException refusal) {
             return Optional.of(refusal);
         } finally {
             if (audit != null) {
-                audit.onRequest(request, authorizer.user());
+                audit.onRequest(request, authorizer.user(), isAllowed);
             }
         }
         read = rule.isRead().test(request) ? request : null;
         if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
             watcher = authorizer.user();
+            watcherPassword = passwordOfWatcher(state);
             watched = state.permissionsOf(watcher);
             auditWatch(Status.OK);
         }
@@ -92,9 +98,15 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         if (read != null) {
             rule.check().accept(new Authorizer(state, member.applied().leases(), credentials), read);
         }
-        if (watched != null && !state.permissionsOf(watcher).readsAllOf(watched)) {
+        if (watched != null
+                && (!state.permissionsOf(watcher).readsAllOf(watched)
+                        || !passwordOfWatcher(state).equals(watcherPassword))) {
             end(PERMISSIONS_CHANGED, new Metadata());
         }
+    }
+
+    private Optional<ByteString> passwordOfWatcher(AuthState state) {
+        return state.findUser(watcher).map(User::getPassword);
     }
 
     @Override

@@ -3,11 +3,15 @@ package dev.pharos.server.rpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.server.rpc.message.EncodedMessage;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.value.KeyRange;
@@ -25,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * recorded, so values, passwords and tokens can't get in. Thread-safe.
  */
 final class CallAudit {
+    /** Written keys have no limit, so that a transaction can't hide them behind others. */
     private static final int MAX_KEYS = 256;
 
     /** The fields of requests that say which user, role, lease, member or lock is meant. */
@@ -48,19 +53,23 @@ final class CallAudit {
     private final ClientCredentials credentials;
     private final Map<String, Object> arguments = new LinkedHashMap<>();
     private final Set<String> keys = new LinkedHashSet<>();
+    private final boolean needsUser;
+    private boolean isAllowed;
     private int omittedKeys;
     private String user = "";
     private long revision;
     private boolean isEnded;
 
-    CallAudit(AuditLog log, String method, ClientCredentials credentials) {
+    CallAudit(AuditLog log, String method, ClientCredentials credentials, AuthState auth) {
+        this.needsUser = auth.isEnabled();
         this.log = log;
         this.method = method;
         this.credentials = credentials;
     }
 
     /** @param identified the user; empty if it isn't known */
-    synchronized void onRequest(Object request, String identified) {
+    synchronized void onRequest(Object request, String identified, boolean allowed) {
+        isAllowed = allowed;
         user = identified.isEmpty() ? user : identified;
         clearRequest();
         collect((Message) request);
@@ -69,7 +78,8 @@ final class CallAudit {
     private void collect(Message request) {
         if (field(request, "key") instanceof ByteString key) {
             ByteString end = field(request, "range_end") instanceof ByteString given ? given : ByteString.EMPTY;
-            if (keys.size() < MAX_KEYS) {
+            boolean isWrite = request instanceof PutRequest || request instanceof DeleteRangeRequest;
+            if (keys.isEmpty() || (isAllowed && (isWrite || keys.size() < MAX_KEYS))) {
                 keys.add(KeyRange.from(key, end).toShortString());
             } else {
                 omittedKeys++;
@@ -111,7 +121,9 @@ final class CallAudit {
         } else if (response instanceof Message message && field(message, "header") instanceof ResponseHeader header) {
             revision = header.getRevision();
         }
-        if (response instanceof LeaseGrantResponse lease) {
+        if (response instanceof AuthenticateResponse) {
+            user = String.valueOf(arguments.get("name"));
+        } else if (response instanceof LeaseGrantResponse lease) {
             arguments.put("ID", Long.toHexString(lease.getID()));
         } else if (response instanceof TxnResponse txn) {
             arguments.put("succeeded", txn.getSucceeded());
@@ -139,7 +151,11 @@ final class CallAudit {
         record.put("result", status.getCode().name());
         record.put("error", Objects.requireNonNullElse(status.getDescription(), ""));
         record.values().removeAll(List.of("", 0L, Set.of(), Map.of()));
-        log.write(record);
+        if (needsUser && user.isEmpty()) {
+            log.writeAnonymous(record);
+        } else {
+            log.write(record);
+        }
         clearRequest();
     }
 

@@ -1,5 +1,6 @@
 package dev.pharos.server.tls;
 
+import dev.pharos.server.receive.ConnectionActivity;
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
@@ -102,6 +103,9 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
             handshakeBytes = handshakeFuture().isDone() ? 0 : handshakeBytes + ((ByteBuf) message).readableBytes();
+            if (handshakeBytes > 0) {
+                ConnectionActivity.of(ctx.channel()).markWaiting();
+            }
             super.channelRead(ctx, message);
             if (ctx.channel().isOpen()) {
                 account.setHeldBytes(handshakeBytes

@@ -2,9 +2,11 @@ package dev.pharos.server.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import dev.pharos.server.Await;
+import dev.pharos.server.RecordingStreamObserver;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
@@ -12,6 +14,7 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.server.resources.ResourceCloser;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import io.grpc.stub.StreamObserver;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,8 +24,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -66,7 +72,10 @@ class AuthTest {
     @Test
     void tokens_end_with_their_password_their_user_or_authentication() throws Exception {
         UserClient app = start(1);
+        var watch = app.stream("Watch", "create_request {" + KEY + "}");
         root.call("UserChangePassword", "name: 'app' password: 'new'");
+        root.call("Put", KEY);
+        assertThat(watch.end()).startsWith("UNAVAILABLE");
         assertThat(app.outcome("Range", KEY)).isEqualTo(INVALID);
         assertThat(app.outcome("Authenticate", UserClient.login("app"))).startsWith("authentication failed");
 
@@ -263,5 +272,53 @@ class AuthTest {
                 .doesNotContain("confidential", "secret-of", app.token(), "forged");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void a_call_that_is_parked_until_authentication_is_enabled_is_refused() throws Exception {
+        start(1);
+        root.call("AuthDisable", "");
+        RecordingStreamObserver<Message> snapshot = new RecordingStreamObserver<>();
+        StreamObserver<Message> parked = new UserClient(root.channel(), "").open("Snapshot", snapshot);
+        parked.onNext(UserClient.request("Snapshot", ""));
+
+        root.call("AuthEnable", "");
+        parked.onCompleted();
+
+        assertThat(snapshot.end()).contains("user name is empty");
+    }
+
+    @Test
+    void logins_with_long_names_cannot_fill_the_heap() throws Exception {
+        start(1, "--bcrypt-cost=12");
+        // These keep the others waiting.
+        List<CompletableFuture<Message>> logins = new ArrayList<>();
+        IntStream.range(0, 100).forEach(i -> logins.add(root.start("Authenticate", UserClient.login("guess" + i))));
+        String longName = "name: '" + "n".repeat(16_000) + "'";
+
+        IntStream.range(0, 800).forEach(i -> logins.add(root.start("Authenticate", longName)));
+
+        assertThatThrownBy(logins.get(logins.size() - 1)::join).hasMessageContaining("too many requests");
+    }
+
+    @Test
+    void the_audit_log_can_neither_be_flooded_by_strangers_nor_miss_a_written_key() throws Exception {
+        Path file = folder.resolve("audit.log");
+        UserClient app = start(1, "--audit-log=" + file);
+        String padding = IntStream.range(0, 128)
+                .mapToObj(i -> "compare {key: 'app/c%d'} success {request_range {key: 'app/r%d'}}".formatted(i, i))
+                .collect(Collectors.joining());
+        UserClient stranger = new UserClient(root.channel(), "");
+
+        stranger.outcome("Txn", padding);
+        List<CompletableFuture<Message>> flood = Stream.generate(() -> stranger.start("AuthStatus", ""))
+                .limit(3_000)
+                .toList();
+        flood.forEach(CompletableFuture::join);
+        app.call("Txn", padding + " failure {request_delete_range {key: 'app/hidden'}}");
+        resources.close();
+
+        assertThat(Files.readString(file)).contains("app/hidden", "\"omitted-keys\":255");
+        assertThat(Files.readAllLines(file).size()).isLessThan(1_500);
     }
 }

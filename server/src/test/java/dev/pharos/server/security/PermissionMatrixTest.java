@@ -210,7 +210,7 @@ class PermissionMatrixTest {
         assertThat(post("/v3/kv/range", as("p"), UserClient.request("Range", request)))
                 .startsWith("{\"code\":7,\"message\":\"etcdserver: permission denied\"")
                 .contains(explanation.replace("\"", "\\\""));
-        assertThat(as("p").explanation("Lock", "name: 'orders' lease: 3")).contains("may not read orders/3");
+        assertThat(as("p").explanation("Lock", "name: 'orders' lease: 3")).contains("may not read [orders/, orders0)");
         assertThat(as("p").explanation("Put", "key: '" + "\\001".repeat(100_000) + "'"))
                 .contains("may not write");
     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -16,12 +17,17 @@ import java.util.stream.Collectors;
  * Thread-safe.
  */
 public final class ReloadingFiles<T> {
+    /** A failure may have a cause outside of the files, such as too many open ones. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final List<Path> files;
     private final Supplier<T> loader;
     private final Consumer<String> onFailure;
 
-    /** Of the loaded files, or of files that couldn't be loaded and are not tried again until they change. */
+    /** Of the files that were tried last. */
     private List<Object> loadedVersions;
+
+    private long triedNanos;
 
     private volatile T value;
     private volatile String failure = "";
@@ -48,7 +54,9 @@ public final class ReloadingFiles<T> {
     /** Loads the files again if they have changed, and returns the value. */
     public synchronized T refresh() {
         List<Object> versions = versions();
-        if (!versions.equals(loadedVersions)) {
+        boolean isChanged = !versions.equals(loadedVersions);
+        if (isChanged || (!failure.isEmpty() && System.nanoTime() - triedNanos > RETRY_NANOS)) {
+            triedNanos = System.nanoTime();
             loadedVersions = versions;
             try {
                 value = loader.get();
@@ -56,7 +64,9 @@ public final class ReloadingFiles<T> {
             } catch (IllegalArgumentException unusable) {
                 failure = files.stream().map(Path::toString).collect(Collectors.joining(", ")) + ": "
                         + unusable.getMessage();
-                onFailure.accept(failure);
+                if (isChanged) {
+                    onFailure.accept(failure);
+                }
             }
         }
         return value;
