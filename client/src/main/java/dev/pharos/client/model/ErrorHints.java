@@ -26,7 +26,7 @@ public final class ErrorHints {
             "No name matching",
             "its certificate is for another host name: TlsOptions.serverName",
             "Received fatal alert",
-            "it may require another client certificate: TlsOptions.certificate",
+            "it may require another client certificate: TlsOptions.certificate; its log has the reason",
             EtcdError.NO_LEADER.message(),
             "the cluster has no quorum: too few members run and reach each other");
 

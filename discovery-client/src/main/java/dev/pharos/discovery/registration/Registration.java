@@ -215,7 +215,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     }
 
     /** Finds out why the instance isn't registered. Never fails, and completes within {@link #CHECK_TIMEOUT}. */
-    private CompletableFuture<DiscoveryException> diagnose() {
+    public CompletableFuture<DiscoveryException> diagnose() {
         if (state() == RegistrationState.NO_PORT) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.NO_PORT, problem()));
         }

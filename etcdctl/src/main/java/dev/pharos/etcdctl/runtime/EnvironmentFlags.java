@@ -37,6 +37,7 @@ final class EnvironmentFlags {
                 err.line(LogLine.of("fatal", CALLER, CONFLICT)
                         .with("environment-variable", variable)
                         .toString());
+                err.line("Hint: put " + variable + "=VALUE in front of the command instead of --" + flag.name());
                 throw ExitException.silent(ExitCode.ERROR.number());
             }
             try {

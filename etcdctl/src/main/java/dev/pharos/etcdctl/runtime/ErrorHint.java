@@ -38,6 +38,13 @@ final class ErrorHint {
         if (failure.is(EtcdError.PERMISSION_DENIED)) {
             return PREFIX + permissionHint(user(arguments), command, arguments);
         }
+        if (failure.is(EtcdError.AUTH_OLD_REVISION) || failure.is(EtcdError.INVALID_AUTH_TOKEN)) {
+            return PREFIX + "the token is no longer valid: get a new one, or use --user";
+        }
+        if (failure.is(EtcdError.AUTH_FAILED)
+                && !arguments.string("password-file").isEmpty()) {
+            return PREFIX + "unless another password is given, it is read from " + arguments.string("password-file");
+        }
         return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
     }
 
@@ -46,7 +53,9 @@ final class ErrorHint {
         for (Map.Entry<String, String> flag : OPTIONS_TO_FLAGS.entrySet()) {
             text = text.replace(flag.getKey(), flag.getValue());
         }
-        return text.contains("--endpoints") ? text : text + ". Check --endpoints, or raise --command-timeout.";
+        return text.contains("--endpoints") || text.contains("--cert")
+                ? text
+                : text + ". Check --endpoints, or raise --command-timeout.";
     }
 
     private static String user(ParsedArguments arguments) {

@@ -25,7 +25,7 @@ final class RegistryOptions {
             names = "--endpoints",
             split = ",",
             paramLabel = "URL",
-            defaultValue = "${env:ETCDCTL_ENDPOINTS:-http://127.0.0.1:2379}",
+            defaultValue = "${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}",
             description = "members of the cluster that is the registry (${DEFAULT-VALUE})")
     List<String> endpoints = List.of();
 

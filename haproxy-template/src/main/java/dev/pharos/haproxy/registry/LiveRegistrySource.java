@@ -101,6 +101,11 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
             client.kv().withTimeout(QUESTION).get(options.keys().folder());
             return Optional.empty();
         } catch (CallFailedException failure) {
+            if (!failure.isTransient()) {
+                return Optional.of("the registry at " + endpoints()
+                        + " refuses this client. Its --user needs readwrite on the prefix "
+                        + options.keys().folder() + ": " + failure.getMessage());
+            }
             return Optional.of("the registry at " + endpoints()
                     + " does not answer, so nothing is known yet. Start it, or name another one with --endpoints: "
                     + failure.getMessage());

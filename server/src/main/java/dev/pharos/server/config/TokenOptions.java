@@ -36,7 +36,7 @@ public record TokenOptions(String kind, Map<String, String> settings) {
             throw new InvalidOptionException(INVALID);
         }
         if (kind.equals("jwt") && settings.getOrDefault("sign-method", "").isEmpty()) {
-            throw new InvalidOptionException(INVALID);
+            throw new InvalidOptionException(INVALID + ": --auth-token=jwt needs a sign-method, such as ES256");
         }
         return new TokenOptions(kind.isEmpty() ? "simple" : kind, settings);
     }

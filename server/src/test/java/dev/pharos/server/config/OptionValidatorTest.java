@@ -54,7 +54,7 @@ class OptionValidatorTest {
                 "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://127.0.0.1:1|TLS key/cert"
                         + " (--cert-file, --key-file) must be provided for client url URL with HTTPS scheme",
                 "--auth-token=nope|auth: invalid auth options",
-                "--auth-token=jwt|auth: invalid auth options",
+                "--auth-token=jwt|auth: invalid auth options: --auth-token=jwt needs a sign-method, such as ES256",
                 "--proxy=on|v2 proxy is gone, and --proxy can't be configured as \"on\"",
             })
     void invalid_options_are_refused_with_the_messages_of_etcd(String arguments, String text) {

@@ -1,6 +1,7 @@
 package dev.pharos.etcdctl.discover.register;
 
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.access.DiscoveryException;
 import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -82,8 +83,15 @@ final class RegistrationReporter {
                     current,
                     current.isIdTaken()
                             ? "waiting, because another program has this id"
-                            : "waiting, because no server responds");
+                            : "waiting, because " + findObstacle(current));
         }
+    }
+
+    private static String findObstacle(Registration pending) {
+        DiscoveryException cause = pending.diagnose().join();
+        return cause.reason() == DiscoveryException.Reason.PERMISSION_DENIED
+                ? String.valueOf(cause.getMessage())
+                : "no server responds";
     }
 
     private void print(Registration about, String text) {
