@@ -138,7 +138,12 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         try {
             CodedInputStream in = CodedInputStream.newInstance(entry.data().array());
             in.setRecursionLimit(MAX_NESTING);
-            return InternalRaftRequest.parseFrom(in);
+            InternalRaftRequest request = InternalRaftRequest.parseFrom(in);
+            // A v2 request with an empty path and value, such as the QGET of /health in etcd 3.4, parses as both.
+            return request.hasRange() && request.hasPut()
+                    ? V2RequestTranslator.translate(
+                            Request.parseFrom(entry.data().array()))
+                    : request;
         } catch (IOException cause) {
             return parseLegacy(entry, cause);
         }

@@ -4,9 +4,12 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
+import dev.pharos.wire.error.EtcdError;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -87,6 +90,10 @@ public final class MemberPublisher {
             step.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return true;
         } catch (ExecutionException | TimeoutException retried) {
+            if (retried.getCause() instanceof RequestRejectedException refusal
+                    && refusal.error() == EtcdError.STOPPED) {
+                throw new ServerStartException("the member has stopped before it could join its cluster", retried);
+            }
             return false;
         }
     }
