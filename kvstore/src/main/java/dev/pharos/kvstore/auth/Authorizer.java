@@ -47,6 +47,13 @@ public final class Authorizer {
         return info == null ? "" : info.user();
     }
 
+    /** Rejects an invalid token, but not a missing one. */
+    public void rejectInvalidToken() {
+        if (state.isEnabled()) {
+            info();
+        }
+    }
+
     public void requireUser() {
         if (state.isEnabled() && info().user().isEmpty()) {
             throw new RequestRejectedException(EtcdError.USER_EMPTY);

@@ -32,6 +32,7 @@ final class SimpleTokenProvider implements TokenProvider {
 
     private final MemberContext member;
     private final SecureRandom random = new SecureRandom();
+
     private final Cache<String, Owner> owners;
 
     SimpleTokenProvider(MemberContext member, Duration ttl) {
@@ -52,7 +53,17 @@ final class SimpleTokenProvider implements TokenProvider {
                         Caller.ANONYMOUS,
                         InternalRaftRequest.newBuilder().setAuthenticate(login),
                         AuthenticateResponse.class)
-                .thenApply(AuthenticateResponse::getToken);
+                .thenApply(response -> hasMembersOf34() ? response.getToken() : withPreviousIndex(response.getToken()));
+    }
+
+    private boolean hasMembersOf34() {
+        return member.applied().cluster().state().version().startsWith("3.4.");
+    }
+
+    /** In etcd 3.4 a token ends with the index of its entry, in 3.6 with the one before. Both forms are accepted. */
+    private static String withPreviousIndex(String token) {
+        int index = token.lastIndexOf('.') + 1;
+        return token.substring(0, index) + (Long.parseLong(token.substring(index)) - 1);
     }
 
     @Override
@@ -61,9 +72,10 @@ final class SimpleTokenProvider implements TokenProvider {
         if (request.hasAuthenticate()
                 && !request.getAuthenticate().getSimpleToken().isEmpty()) {
             String user = request.getAuthenticate().getName().intern();
-            owners.put(
-                    result.response(AuthenticateResponse.class).getToken(),
-                    new Owner(user, member.auth().user(user).getPassword()));
+            String token = result.response(AuthenticateResponse.class).getToken();
+            Owner owner = new Owner(user, member.auth().user(user).getPassword());
+            owners.put(token, owner);
+            owners.put(withPreviousIndex(token), owner);
         } else if (request.hasAuthDisable()) {
             owners.invalidateAll();
         }

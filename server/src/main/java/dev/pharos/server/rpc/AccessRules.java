@@ -80,6 +80,7 @@ final class AccessRules {
         });
         add(KVGrpc.getTxnMethod(), TxnValidator::isReadOnly, (authorizer, request) -> {
             TxnValidator.validateOperations(request, maxTxnOperations);
+            authorizer.rejectInvalidToken();
             authorizer.checkTxn(request);
         });
         check(WatchGrpc.getWatchMethod(), (authorizer, request) -> {
