@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs a program and waits until it ends. */
-final class Program {
+public final class Program {
     private static final int TIMEOUT_SECONDS = 90;
 
     private Program() {}
 
-    record Result(int exit, String out, String err) {}
+    public record Result(int exit, String out, String err) {}
 
     /**
      * Runs a program without input.
      *
      * @param folder where the output is stored
      */
-    static Result run(Path folder, String... command) throws IOException, InterruptedException {
+    public static Result run(Path folder, String... command) throws IOException, InterruptedException {
         return runWithInput(folder, "", command);
     }
 
