@@ -1,6 +1,5 @@
 package dev.pharos.server.tls;
 
-import dev.pharos.server.receive.ConnectionActivity;
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
@@ -29,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget budget) {
     /** The content type of the first record of every TLS connection (RFC 8446, 5.1). */
     private static final int HANDSHAKE_RECORD = 22;
+
+    /** The JDK keeps objects for each name that a hello lists: about 96 bytes for a protocol name that took two. */
+    private static final int HEAP_PER_HANDSHAKE_BYTE = 48;
 
     /** Whether the same port also serves clients without TLS. */
     public enum Plaintext {
@@ -98,17 +100,23 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
             super(engine, context.handshakeExecutor(ctx.channel()));
             this.account = budget.open(ctx.executor(), ctx::close);
             ctx.channel().closeFuture().addListener(closed -> account.setHeldBytes(0));
+            handshakeFuture().addListener(done -> {
+                handshakeBytes = 0;
+                // The handler is still decoding, and a refusal would close it.
+                ctx.executor().execute(() -> updateAccount(ctx.channel()));
+            });
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
             handshakeBytes = handshakeFuture().isDone() ? 0 : handshakeBytes + ((ByteBuf) message).readableBytes();
-            if (handshakeBytes > 0) {
-                ConnectionActivity.of(ctx.channel()).markWaiting();
-            }
             super.channelRead(ctx, message);
-            if (ctx.channel().isOpen()) {
-                account.setHeldBytes(handshakeBytes
+            updateAccount(ctx.channel());
+        }
+
+        private void updateAccount(Channel channel) {
+            if (channel.isOpen()) {
+                account.setHeldBytes(handshakeBytes * HEAP_PER_HANDSHAKE_BYTE
                         + (actualReadableBytes() == 0 ? 0 : internalBuffer().capacity()));
             }
         }
