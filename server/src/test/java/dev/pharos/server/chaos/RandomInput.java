@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** Generates random input for a server's port, from plain noise to partly valid HTTP/2 frames and requests. */
-final class RandomInput {
+public final class RandomInput {
     private static final List<String> METHODS = List.of(
             "/etcdserverpb.KV/Put",
             "/etcdserverpb.KV/Range",
@@ -24,12 +24,12 @@ final class RandomInput {
 
     private final SplittableRandom random;
 
-    RandomInput(SplittableRandom random) {
+    public RandomInput(SplittableRandom random) {
         this.random = random;
     }
 
     /** Returns everything that one connection sends. */
-    byte[] next() {
+    public byte[] next() {
         WireBytes words = new WireBytes();
         switch (random.nextInt(7)) {
             case 0 -> words.say(noise(400));

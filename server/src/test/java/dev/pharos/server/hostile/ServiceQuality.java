@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /** How a client was served for a while: the number of responses, the failures and the latencies. */
-record ServiceQuality(int answers, List<String> failures, Duration median, Duration p99, Duration longest) {
+public record ServiceQuality(int answers, List<String> failures, Duration median, Duration p99, Duration longest) {
     private static final int SHOWN_FAILURES = 5;
 
-    static ServiceQuality of(List<Long> nanos, List<String> failures) {
+    public static ServiceQuality of(List<Long> nanos, List<String> failures) {
         long[] sorted = nanos.stream().mapToLong(Long::longValue).sorted().toArray();
         return new ServiceQuality(
                 sorted.length, List.copyOf(failures), at(sorted, 0.5), at(sorted, 0.99), at(sorted, 1));

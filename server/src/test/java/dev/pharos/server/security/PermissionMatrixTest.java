@@ -37,7 +37,7 @@ class PermissionMatrixTest {
      * A method, the users besides root that may call it, and the request. "-" has no token, "n" no rights, "r" may read
      * and "w" may write app/k, and "p" may do both with the prefix app/. Lease 1 has app/k, lease 2 a secret key.
      */
-    private static final String MATRIX = """
+    static final String MATRIX = """
             Range                | r p      | key: 'app/k'
             Range                | p        | key: 'app/' range_end: 'app0'
             Range                |          | key: 'app/' range_end: 'app1'
@@ -182,7 +182,7 @@ class PermissionMatrixTest {
                 .orElse("");
     }
 
-    private static List<String> pathsOf(String method) {
+    static List<String> pathsOf(String method) {
         return JsonGateway.paths().stream()
                 .filter(path ->
                         method.equals(GatewayRoutes.method(path).orElseThrow().getBareMethodName()))

@@ -1,0 +1,180 @@
+package dev.pharos.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.chaos.ProcessResources;
+import dev.pharos.server.chaos.WireBytes;
+import dev.pharos.server.hostile.ServiceQuality;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Holds many TLS connections beside a client whose calls must not fail, and prints what they cost. For a larger run,
+ * use {@code -Dpharos.tls.connections=10000 -Dpharos.tls.heap.mib=384}; both processes need as many open files.
+ */
+@Tag("long")
+@Timeout(900)
+class TlsConnectionsTest {
+    private static final int CONNECTIONS = Integer.getInteger("pharos.tls.connections", 500);
+    private static final int HEAP_MIB = Integer.getInteger("pharos.tls.heap.mib", 128);
+    private static final int THREADS = 8;
+    private static final String RANGE = "/etcdserverpb.KV/Range";
+
+    /** Few enough to be measured before the first handshake times out. */
+    private static final int MEASURED_HANDSHAKES = 200;
+
+    @TempDir
+    private Path folder;
+
+    private final List<Socket> sockets = Collections.synchronizedList(new ArrayList<>());
+    private SecuredServer server;
+    private Connection connection;
+    private UserClient honest;
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    @BeforeEach
+    void start() {
+        // Without dead objects that a full collection may leave in place, the heap shows what is in use.
+        server = new SecuredServer(
+                folder, "-Xmx" + HEAP_MIB + "m", "-XX:MarkSweepDeadRatio=0", "-XX:TieredStopAtLevel=4");
+        connection = server.connect();
+        honest = UserClient.anonymous(connection).enableAuth();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+        connection.close();
+        for (Socket socket : List.copyOf(sockets)) {
+            socket.close();
+        }
+    }
+
+    @Test
+    void established_connections_stalled_handshakes_and_rapid_resets_do_not_affect_a_client() throws Exception {
+        serve("warm-up");
+        serve("before");
+        measure("established", CONNECTIONS, this::establish);
+        serve("beside established connections");
+        serveDuring("rapid resets", 40, this::resetRapidly);
+        // These come last, because they may use up the limit of connections.
+        byte[] hello = server.clientHello("TLSv1.3", List.of("h2"));
+        measure("stalled after the hello", MEASURED_HANDSHAKES, () -> stall(hello));
+        serveDuring("more stalled handshakes", CONNECTIONS / 20, () -> stall(hello));
+        server.assertUnharmed();
+    }
+
+    /** Each name in ALPN takes two bytes of a hello, and a whole string in the server. */
+    @Test
+    void stalled_handshakes_with_thousands_of_protocol_names_do_not_exhaust_the_heap() throws Exception {
+        byte[] hello = server.clientHello("TLSv1.3", Collections.nCopies(7_500, "x"));
+        serveDuring("large hellos", 2 * HEAP_MIB, () -> stall(hello));
+        ProcessResources resources = ProcessResources.of(server.process());
+        System.out.println("large hellos: " + resources);
+        assertThat(resources.heapBytes() >> 20).isLessThan(HEAP_MIB / 2);
+        establish();
+        server.assertUnharmed();
+    }
+
+    private void establish() throws IOException {
+        Socket socket = server.openTls(server.ports().client(), "h2");
+        sockets.add(socket);
+        WireBytes call = new WireBytes().http2().call(1, RANGE).message(1, new byte[0]);
+        socket.getOutputStream().write(call.bytes());
+        assertThat(socket.getInputStream().read()).isNotNegative();
+    }
+
+    private void stall(byte[] hello) throws IOException {
+        Socket socket = server.openTcp(server.ports().client());
+        sockets.add(socket);
+        try {
+            socket.getOutputStream().write(hello);
+            if (socket.getInputStream().read() < 0) {
+                socket.close();
+            }
+        } catch (SocketException refused) {
+            socket.close();
+        }
+    }
+
+    private void resetRapidly() throws IOException {
+        WireBytes calls = new WireBytes().http2();
+        for (int stream = 1; stream < 20_000; stream += 2) {
+            calls.call(stream, RANGE).frame(WireBytes.RST_STREAM, 0, stream, new byte[] {0, 0, 0, 8});
+        }
+        Socket socket = server.openTls(server.ports().client(), "h2");
+        try (socket) {
+            socket.getOutputStream().write(calls.bytes());
+            socket.shutdownOutput();
+            socket.setSoTimeout(200);
+            socket.getInputStream().readAllBytes();
+        } catch (IOException disconnected) {
+            // The server may close the connection, or stop reading from it.
+        }
+    }
+
+    private void measure(String what, int count, Step open) throws Exception {
+        ProcessResources before = ProcessResources.of(server.process());
+        serveDuring(what, count, open);
+        ProcessResources after = ProcessResources.of(server.process());
+        System.out.printf(
+                "%s: %d bytes of heap for each of %d connections; %s; then %s%n",
+                what, (after.heapBytes() - before.heapBytes()) / count, count, before, after);
+    }
+
+    private void serve(String what) {
+        List<Long> nanos = Stream.generate(this::timeRead).limit(500).toList();
+        System.out.println(what + ": " + ServiceQuality.of(nanos, List.of()));
+    }
+
+    private void serveDuring(String what, int count, Step step) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        List<Long> nanos = new ArrayList<>();
+        try {
+            Callable<Void> task = () -> {
+                step.run();
+                return null;
+            };
+            List<Future<Void>> steps =
+                    Stream.generate(() -> threads.submit(task)).limit(count).toList();
+            for (Future<Void> each : steps) {
+                if (!each.isDone() || nanos.isEmpty()) {
+                    nanos.add(timeRead());
+                }
+                each.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+        System.out.println(what + ": " + ServiceQuality.of(nanos, List.of()));
+    }
+
+    /** Writes would add their history to the measured heap. */
+    private long timeRead() {
+        long start = System.nanoTime();
+        assertThat(honest.outcome("Range", "key: 'k'"))
+                .as(server.process()::describe)
+                .isEqualTo("OK");
+        return System.nanoTime() - start;
+    }
+}
