@@ -26,11 +26,9 @@ final class CertificateSelector extends X509ExtendedKeyManager {
         this.material = material;
     }
 
-    /** Has no certificate for a renegotiation, with which a client could make the server sign without end. */
     @Override
     public @Nullable String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
-        boolean isRenegotiation = engine.getSession().getLocalCertificates() != null;
-        return isRenegotiation ? null : select(material.refresh().serving(), List.of(keyType));
+        return select(material.refresh().serving(), List.of(keyType));
     }
 
     @Override

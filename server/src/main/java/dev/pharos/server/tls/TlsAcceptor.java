@@ -1,5 +1,6 @@
 package dev.pharos.server.tls;
 
+import dev.pharos.server.receive.ConnectionActivity;
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
 import io.netty.buffer.ByteBuf;
@@ -11,7 +12,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -74,11 +77,13 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             ByteBuf bytes = (ByteBuf) message;
             if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
-                SslHandler tls = new BudgetedSslHandler(
+                BudgetedSslHandler tls = new BudgetedSslHandler(
                         ctx, context.newServerEngine(ctx.channel().remoteAddress(), applicationProtocols));
                 tls.setHandshakeTimeoutMillis(timeout.toMillis());
                 context.track(ctx.channel(), tls);
-                ctx.pipeline().addAfter(ctx.name(), null, new FailureHandler()).addAfter(ctx.name(), null, tls);
+                ctx.pipeline()
+                        .addAfter(ctx.name(), null, new DecryptedInputHandler(tls))
+                        .addAfter(ctx.name(), null, tls);
             } else if (plaintext == Plaintext.REFUSED) {
                 bytes.release();
                 context.reportRejection(
@@ -91,39 +96,86 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
         }
     }
 
+    /** Refuses work for a second handshake: with renegotiations, a client could make the server sign without end. */
+    private Executor firstHandshakeOnly(Channel connection) {
+        Executor threads = context.handshakeExecutor(connection);
+        return step -> {
+            if (connection.pipeline().get(SslHandler.class).handshakeFuture().isDone()) {
+                throw new RejectedExecutionException("renegotiation is not supported");
+            }
+            threads.execute(step);
+        };
+    }
+
     /** Counts what TLS buffers against the budget for incomplete messages. */
     private final class BudgetedSslHandler extends SslHandler {
+
         private final ReceiveAccount account;
-        private long handshakeBytes;
+        private long helloBytes;
+
+        /** Of the records since the last one with data; the engine may keep them as parts of a message. */
+        private long undeliveredBytes;
+
+        private boolean hasDelivered;
 
         BudgetedSslHandler(ChannelHandlerContext ctx, SSLEngine engine) {
-            super(engine, context.handshakeExecutor(ctx.channel()));
+            super(engine, firstHandshakeOnly(ctx.channel()));
             this.account = budget.open(ctx.executor(), ctx::close);
             ctx.channel().closeFuture().addListener(closed -> account.setHeldBytes(0));
             handshakeFuture().addListener(done -> {
-                handshakeBytes = 0;
+                helloBytes = 0;
+                undeliveredBytes = 0;
                 // The handler is still decoding, and a refusal would close it.
-                ctx.executor().execute(() -> updateAccount(ctx.channel()));
+                ctx.executor().execute(() -> reportHeldBytes(ctx));
             });
         }
 
         @Override
-        public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
-            handshakeBytes = handshakeFuture().isDone() ? 0 : handshakeBytes + ((ByteBuf) message).readableBytes();
-            super.channelRead(ctx, message);
-            updateAccount(ctx.channel());
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) throws SSLException {
+            int before = in.readableBytes();
+            boolean isHello = before > 0 && in.getByte(in.readerIndex()) == HANDSHAKE_RECORD;
+            hasDelivered = false;
+            super.decode(ctx, in, out);
+            int consumed = before - in.readableBytes();
+            undeliveredBytes = hasDelivered ? 0 : undeliveredBytes + consumed;
+            if (!handshakeFuture().isDone()) {
+                helloBytes += isHello ? consumed : 0;
+                ConnectionActivity.of(ctx.channel()).markWaiting();
+            }
         }
 
-        private void updateAccount(Channel channel) {
-            if (channel.isOpen()) {
-                account.setHeldBytes(handshakeBytes * HEAP_PER_HANDSHAKE_BYTE
-                        + (actualReadableBytes() == 0 ? 0 : internalBuffer().capacity()));
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+            super.channelRead(ctx, message);
+            reportHeldBytes(ctx);
+        }
+
+        /**
+         * The budget closes the largest connections. With a sum, these would be the handshakes that are nearly done.
+         */
+        private void reportHeldBytes(ChannelHandlerContext ctx) {
+            if (ctx.channel().isOpen()) {
+                long buffered = undeliveredBytes
+                        + (actualReadableBytes() == 0 ? 0 : internalBuffer().capacity());
+                account.setHeldBytes(Math.max(HEAP_PER_HANDSHAKE_BYTE * helloBytes, buffered));
             }
         }
     }
 
     /** Reports a failed handshake once, and keeps errors of TLS from the handlers behind it. */
-    private final class FailureHandler extends ChannelInboundHandlerAdapter {
+    private final class DecryptedInputHandler extends ChannelInboundHandlerAdapter {
+        private final BudgetedSslHandler tls;
+
+        DecryptedInputHandler(BudgetedSslHandler tls) {
+            this.tls = tls;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            tls.hasDelivered = true;
+            ctx.fireChannelRead(message);
+        }
+
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof SslHandshakeCompletionEvent handshake

@@ -46,7 +46,6 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -284,13 +283,11 @@ class TlsTest {
     void a_renegotiation_is_refused() throws Exception {
         start("--tls-max-version=TLS1.2");
         try (SSLSocket socket = connect(pki.client(pki.issue("app")).context(), Port.HTTP)) {
-            socket.getSession().invalidate();
+            socket.startHandshake();
 
-            assertThatThrownBy(() -> {
-                        socket.startHandshake();
-                        socket.getInputStream().read();
-                    })
-                    .isInstanceOf(SSLHandshakeException.class);
+            socket.startHandshake();
+
+            assertThat(isServed(socket, Port.HTTP)).isFalse();
         }
     }
 
