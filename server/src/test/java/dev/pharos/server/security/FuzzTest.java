@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends mutated handshakes and requests to a server with TLS and users. {@code -Dpharos.fuzz.seconds=600} runs it for
+ * Sends mutated handshakes and requests to a server with TLS and users. {@code -Dpharos.fuzz.seconds=3600} runs it for
  * longer, {@code -Dpharos.fuzz.seed=8} with other mutations. Keys, tokens and IDs differ in every run.
  */
 class FuzzTest {
-    private static final int SECONDS = Integer.getInteger("pharos.fuzz.seconds", 30);
     private static final long SEED = Long.getLong("pharos.fuzz.seed", 7);
     private static final String SECRET = "only-root-may-read-this-value";
 
@@ -37,7 +37,19 @@ class FuzzTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void mutated_input_neither_harms_the_server_nor_reaches_a_secret() throws IOException {
-        System.out.println("fuzzing with -Dpharos.fuzz.seed=" + SEED + " -Dpharos.fuzz.seconds=" + SECONDS);
+        fuzz(30);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    void ten_minutes_of_mutated_input_do_no_harm() throws IOException {
+        fuzz(600);
+    }
+
+    private void fuzz(int defaultSeconds) throws IOException {
+        int seconds = Integer.getInteger("pharos.fuzz.seconds", defaultSeconds);
+        System.out.println("fuzzing with -Dpharos.fuzz.seed=" + SEED + " -Dpharos.fuzz.seconds=" + seconds);
         try (SecuredServer server = new SecuredServer(folder, "-XX:-OmitStackTraceInFastThrow");
                 Connection fuzzed = server.connect();
                 Connection fresh = server.connect()) {
@@ -56,7 +68,7 @@ class FuzzTest {
                     root.outcome("LeaseGrant", "ID: 1 TTL: 600");
                     root.outcome("LeaseGrant", "ID: 3 TTL: 600");
                     fuzz(new FuzzClient(server, user, before.getHeader(), new InputMutator(random.split())));
-                } while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(SECONDS));
+                } while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds));
             } finally {
                 System.out.println("fuzzing outcomes: " + outcomes);
                 server.assertUnharmed();
