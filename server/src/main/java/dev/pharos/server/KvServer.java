@@ -450,8 +450,11 @@ public final class KvServer implements AutoCloseable {
 
     private AuditLog openAuditLog(SecurityOptions.AuditOptions audit) {
         try {
-            return resources.register(
-                    new AuditLog(audit.file(), audit.rotation(), metrics.security().lostAuditRecords::add, log));
+            return resources.register(new AuditLog(
+                    audit.file(),
+                    audit.rotation(),
+                    metrics.security().lostAuditRecords.with(audit.file().toString())::add,
+                    log));
         } catch (IOException failure) {
             throw new SecuritySetupException(
                     "--audit-log", "create its directory and allow writing: " + failure, failure);

@@ -1,14 +1,11 @@
 package dev.pharos.client.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
 import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
@@ -19,7 +16,6 @@ import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -90,12 +86,7 @@ final class WatchAuthTokenTest {
     }
 
     private static void addRole(AuthRpc auth, String name) {
-        try {
-            Futures.await(
-                    auth.addRole(AuthRoleAddRequest.newBuilder().setName(name).build(), Requests.TIMEOUT));
-        } catch (CallFailedException failure) {
-            assumeTrue(failure.code() != Status.Code.UNIMPLEMENTED, "this server knows no users");
-            throw failure;
-        }
+        auth.addRole(AuthRoleAddRequest.newBuilder().setName(name).build(), Requests.TIMEOUT)
+                .join();
     }
 }

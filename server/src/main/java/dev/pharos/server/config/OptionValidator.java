@@ -195,7 +195,8 @@ final class OptionValidator {
         if (!isAnySecure("listen-peer-urls")) {
             return;
         }
-        boolean hasCertificate = values.nonEmpty("peer-cert-file").isPresent();
+        boolean hasCertificate = values.nonEmpty("peer-cert-file").isPresent()
+                && values.nonEmpty("peer-key-file").isPresent();
         rejectIf(
                 !hasCertificate && !values.isTrue("peer-auto-tls"),
                 "a peer URL with https needs --peer-cert-file and --peer-key-file, or --peer-auto-tls");

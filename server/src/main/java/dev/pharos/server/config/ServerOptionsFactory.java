@@ -238,7 +238,8 @@ final class ServerOptionsFactory {
                 values.nonEmpty((prefix.isEmpty() ? "client-" : prefix) + "crl-file"),
                 callers,
                 values.isTrue(prefix + "auto-tls")
-                        && values.text(prefix + "cert-file").isEmpty());
+                        && (values.text(prefix + "cert-file").isEmpty()
+                                || values.text(prefix + "key-file").isEmpty()));
     }
 
     private AuthOptions auth() {

@@ -11,10 +11,11 @@ public final class SecurityMetrics {
     public final LabelledMetric<Gauge> reloadFailed;
     public final LabelledMetric<Counter> rejectedConnections;
 
-    public final Counter lostAuditRecords;
+    public final LabelledMetric<Counter> lostAuditRecords;
 
     SecurityMetrics(MetricRegistry registry) {
-        lostAuditRecords = registry.counter("pharos_audit_records_lost_total", "Audit records that were not written.");
+        lostAuditRecords =
+                registry.counters("pharos_audit_records_lost_total", "Audit records that were not written.", "file");
         certificateExpiry = registry.gauges(
                 "pharos_tls_certificate_expiry_timestamp_seconds",
                 "When the first certificate of a file expires, in seconds since 1970.",
