@@ -54,7 +54,7 @@ final class DiskFullTest {
 
                 Files.delete(filling);
                 process.awaitServers(SERVICE, Set.of("a", "b"));
-                assertThat(process.log()).contains("1 servers changed by commands");
+                process.awaitLog("1 servers changed by commands");
                 process.awaitAgreement();
                 assertThat(traffic.failures()).isEmpty();
                 second.close();
