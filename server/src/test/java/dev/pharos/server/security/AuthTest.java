@@ -27,10 +27,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -224,6 +226,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void ten_thousand_logins_at_once_all_succeed() throws Exception {
         // One check each would take ten minutes.
         start(1, "--bcrypt-cost=10");
@@ -320,5 +323,31 @@ class AuthTest {
 
         assertThat(Files.readString(file)).contains("app/hidden", "\"omitted-keys\":255");
         assertThat(Files.readAllLines(file).size()).isLessThan(1_500);
+    }
+
+    @Test
+    void a_founder_reaches_its_discovery_cluster_with_tls_and_a_user() throws Exception {
+        TestPki pki = new TestPki(folder.resolve("pki"));
+        cluster = resources.register(LocalCluster.start(folder.resolve("data"), pki.flags("--bcrypt-cost=4")));
+        root = UserClient.anonymous(resources.register(pki.connect(cluster.endpoint(), pki.issue(""))))
+                .enableAuth();
+        root.call("Put", "key: '/_etcd/registry/t/_config/size' value: '1'");
+        Function<String, String[]> flags = user -> new String[] {
+            "--initial-cluster=",
+            "--discovery-token=t",
+            "--discovery-endpoints=" + cluster.endpoint(),
+            "--discovery-cacert=" + pki.file("ca.pem"),
+            "--discovery-cert=" + pki.file("member.pem"),
+            "--discovery-key=" + pki.file("member.key"),
+            "--discovery-user=" + user
+        };
+
+        assertThatThrownBy(() -> LocalCluster.start(folder.resolve("a"), flags.apply("root:wrong")))
+                .hasMessageContaining("check --discovery-user");
+        assertThat(resources
+                        .register(LocalCluster.start(folder.resolve("b"), flags.apply("root:secret-of-root")))
+                        .server()
+                        .leader())
+                .isNotZero();
     }
 }
