@@ -58,6 +58,8 @@
     <safety.phase>none</safety.phase>
     <!-- Properties that are empty reach the tests as "not set". -->
     <test.memory>-Xmx1500m</test.memory>
+    <!-- Ordinary tests end before the optimizing compiler pays off. The long ones run with the JVM's defaults. -->
+    <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
     <!-- The number of JVMs that run the test classes of a module. Most tests wait for processes, elections and expiring
          leases, so several can run at once. -->
     <test.forks>2</test.forks>
@@ -347,7 +349,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-ea ${test.memory}</argLine>
+            <argLine>-ea ${test.memory} ${test.jvm}</argLine>
             <forkCount>${test.forks}</forkCount>
             <groups>(${chosen.tests}) &amp; !safety</groups>
             <runOrder>alphabetical</runOrder>
@@ -508,6 +510,7 @@
       <id>full</id>
       <properties>
         <chosen.tests>long &amp; !campaign</chosen.tests>
+        <test.jvm />
       </properties>
     </profile>
 
@@ -521,6 +524,7 @@
       </activation>
       <properties>
         <chosen.tests>!campaign</chosen.tests>
+        <test.jvm />
       </properties>
     </profile>
 
@@ -608,6 +612,7 @@
         <campaign>true</campaign>
         <seeds>1000</seeds>
         <chosen.tests>campaign</chosen.tests>
+        <test.jvm />
         <!-- The module with the campaign sets this to false. -->
         <maven.test.skip>true</maven.test.skip>
         <lint>none</lint>

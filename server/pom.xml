@@ -190,6 +190,7 @@
       <properties>
         <test>AttackCampaignTest</test>
         <chosen.tests>campaign</chosen.tests>
+        <test.jvm />
         <pharos.hostile.seconds>30</pharos.hostile.seconds>
       </properties>
       <build>
@@ -211,6 +212,7 @@
       <properties>
         <test>ClusterChaosTest</test>
         <chosen.tests>!campaign</chosen.tests>
+        <test.jvm />
         <pharos.chaos.cluster.minutes>20</pharos.chaos.cluster.minutes>
       </properties>
       <build>

@@ -46,10 +46,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unusual and extreme requests: the server responds, continues to work, and can be restarted afterwards. */
+@Tag("long")
 class ExtremeRequestsTest {
     private static final long[] EXTREME_NUMBERS = {Long.MIN_VALUE, -1, 0, 1, Long.MAX_VALUE};
 

@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares the events of watches with the actual history while connections break and revisions are compacted. */
 @EveryServer
 @Timeout(120)
+@Tag("long")
 final class WatchHistoryTest extends ClientTestBase {
     private static final int STEPS = 400;
 

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exchanges database files with Debian's etcd. */
 @Timeout(300)
+@Tag("long")
 class DebianEtcdTest {
     private static final String[] ALL_KEYS = {"get", "", "--from-key", "-w", "json"};
 

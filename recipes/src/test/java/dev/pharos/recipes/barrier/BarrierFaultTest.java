@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Barriers with lost or late requests and responses, and with participants that die. */
 @Timeout(60)
+@Tag("long")
 final class BarrierFaultTest {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofSeconds(50);

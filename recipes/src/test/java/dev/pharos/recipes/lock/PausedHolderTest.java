@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@Tag("long")
 final class PausedHolderTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(100);
 

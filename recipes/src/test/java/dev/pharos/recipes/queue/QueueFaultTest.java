@@ -20,12 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Workers that release, fail and die, and a leader that stops: the result of every item is written once. */
 @Timeout(180)
+@Tag("long")
 final class QueueFaultTest {
     private static final int ITEMS = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

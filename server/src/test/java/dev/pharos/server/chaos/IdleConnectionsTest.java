@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server need as many open files.
  */
 @Timeout(300)
+@Tag("long")
 class IdleConnectionsTest {
     private static final int MIB = 1 << 20;
     private static final int CONNECTIONS = Integer.getInteger("pharos.chaos.connections", 1_000);

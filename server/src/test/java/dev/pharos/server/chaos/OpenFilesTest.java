@@ -15,12 +15,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens more connections than the number of files that the server process may open. */
 @Timeout(300)
+@Tag("long")
 class OpenFilesTest {
     private static final int FILES = 600;
     private static final int CONNECTIONS = 1_500;

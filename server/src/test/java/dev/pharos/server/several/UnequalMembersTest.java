@@ -13,12 +13,14 @@ import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clusters whose members have different settings. */
 @Timeout(300)
+@Tag("long")
 class UnequalMembersTest {
     private static final String FULL = "etcdserver: mvcc: database space exceeded";
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * be truncated.
  */
 @Tag("safety")
+@Tag("long")
 class CorruptionTest {
     private enum Outcome {
         DETECTED,
