@@ -121,8 +121,8 @@ class MembershipTest {
         ClusterProcessMember follower = cluster.follower();
         ClusterProcessMember learner = cluster.make(Program.PHAROS);
         long id = cluster.announce(follower, learner, Kind.LEARNER).getMember().getID();
-        assertRefused(
-                EtcdError.TOO_MANY_LEARNERS, () -> ProcessCluster.add(leader, "http://127.0.0.1:1", Kind.LEARNER));
+        // The leader may count the cluster as healthy a moment later than the follower.
+        awaitRefusal(EtcdError.TOO_MANY_LEARNERS, () -> ProcessCluster.add(leader, "http://127.0.0.1:1", Kind.LEARNER));
         assertRefused(EtcdError.MEMBER_NOT_LEARNER, () -> promote(leader, follower.id()));
         awaitRefusal(EtcdError.LEARNER_NOT_READY, () -> promote(leader, id));
         awaitRefusal(EtcdError.LEARNER_NOT_READY, () -> promote(follower, id));
