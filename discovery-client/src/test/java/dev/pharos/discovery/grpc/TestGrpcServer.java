@@ -89,6 +89,8 @@ final class TestGrpcServer implements AutoCloseable {
     /** Aborts all calls. */
     @Override
     public void close() {
+        // The blocked call may answer before its connection is closed.
+        status = Status.UNAVAILABLE;
         server.shutdownNow();
         released.release();
     }
