@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +30,38 @@ final class FairReadHandler extends ChannelDuplexHandler {
      */
     static final int MAX_UNREAD_BYTES = 256 * 1024;
 
+    /** A turn with this many cancelled calls and frames that ask for nothing is part of a flood. */
+    static final int FLOOD_FRAMES = 16;
+
+    /** Keeps a client that is disconnected for a flood from starting the next one at once. */
+    static final long FLOOD_CLOSE_MILLIS = 500;
+
+    /**
+     * Gives the floods on all connections of a listener together about a tenth of one processor. A limit for each
+     * connection would multiply with their number. Thread-safe.
+     */
+    static final class FloodThrottle {
+        private static final int PAUSE_FACTOR = 10;
+        private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+        private long paidAtNanos;
+
+        FloodThrottle(long nowNanos) {
+            this.paidAtNanos = nowNanos;
+        }
+
+        /** Counts a turn, and returns the pause after it. */
+        synchronized long pauseNanos(long turnNanos, long nowNanos) {
+            // A much longer turn means that the thread was not running.
+            long cost = PAUSE_FACTOR * Math.min(turnNanos, 4 * TURN_NANOS);
+            long pause = Math.min(MAX_PAUSE_NANOS, Math.max(0, paidAtNanos - nowNanos) + cost);
+            paidAtNanos = nowNanos + pause;
+            return pause;
+        }
+    }
+
     private final ChannelHandler next;
+    private final FloodThrottle floods;
     private final LongSupplier clock;
     private final Queue<ByteBuf> waiting = new ArrayDeque<>();
 
@@ -38,9 +70,11 @@ final class FairReadHandler extends ChannelDuplexHandler {
 
     private final InvalidRequestThrottle invalidRequests;
 
-    /** The pause before the next turn; 0 unless the connection repeats invalid requests. */
+    /** The pause before the next turn; 0 unless the connection floods or repeats invalid requests. */
     private long throttleNanos;
 
+    private int wastedFramesInTurn;
+    private boolean isClosing;
     private long turnStartNanos;
     private boolean turnStarted;
 
@@ -55,7 +89,8 @@ final class FairReadHandler extends ChannelDuplexHandler {
      *
      * @param clock returns nanoseconds
      */
-    FairReadHandler(ChannelHandler next, LongSupplier clock) {
+    FairReadHandler(ChannelHandler next, FloodThrottle floods, LongSupplier clock) {
+        this.floods = floods;
         this.next = next;
         this.clock = clock;
         this.invalidRequests = new InvalidRequestThrottle(clock.getAsLong());
@@ -64,6 +99,11 @@ final class FairReadHandler extends ChannelDuplexHandler {
     /** Counts a request that was refused without being read. */
     void onInvalidRequest(long bytes) {
         throttleNanos = Math.max(throttleNanos, invalidRequests.pauseNanos(bytes, clock.getAsLong()));
+    }
+
+    /** Counts a frame that causes work without being part of a request. */
+    void onWastedFrame() {
+        wastedFramesInTurn++;
     }
 
     @Override
@@ -82,6 +122,7 @@ final class FairReadHandler extends ChannelDuplexHandler {
     private void passOn(ChannelHandlerContext ctx) {
         if (!turnStarted) {
             turnStarted = true;
+            wastedFramesInTurn = 0;
             turnStartNanos = clock.getAsLong();
         }
         long before = turnStartNanos;
@@ -92,7 +133,10 @@ final class FairReadHandler extends ChannelDuplexHandler {
             long now = clock.getAsLong();
             adaptPieceSize(bytes, now - before);
             before = now;
-            if (now - turnStartNanos > TURN_NANOS || throttleNanos > 0 || hasUnreadResponses(ctx)) {
+            if (wastedFramesInTurn >= FLOOD_FRAMES) {
+                throttleNanos = Math.max(throttleNanos, floods.pauseNanos(now - turnStartNanos, now));
+            }
+            if (isClosing || now - turnStartNanos > TURN_NANOS || throttleNanos > 0 || hasUnreadResponses(ctx)) {
                 pause(ctx);
                 return;
             }
@@ -147,7 +191,7 @@ final class FairReadHandler extends ChannelDuplexHandler {
     }
 
     private void resume(ChannelHandlerContext ctx) {
-        if (ctx.isRemoved()) {
+        if (ctx.isRemoved() || isClosing) {
             return;
         }
         if (hasUnreadResponses(ctx)) {
@@ -168,6 +212,16 @@ final class FairReadHandler extends ChannelDuplexHandler {
     public void channelReadComplete(ChannelHandlerContext ctx) {
         turnStarted = false;
         ctx.fireChannelReadComplete();
+    }
+
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        isClosing |= wastedFramesInTurn > 0 && !waiting.isEmpty();
+        if (isClosing) {
+            ctx.executor().schedule(() -> ctx.close(promise), FLOOD_CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            ctx.close(promise);
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 final class FilteringNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
             InternalProtocolNegotiators.serverPlaintext();
+    private final FairReadHandler.FloodThrottle floods = new FairReadHandler.FloodThrottle(System.nanoTime());
     private final ListenOptions options;
     private final ResponseLimits pace;
     private final Set<String> streamingPaths;
@@ -40,7 +41,7 @@ final class FilteringNegotiator implements InternalProtocolNegotiator.ProtocolNe
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
         InboundMessageLimiter.installIn(grpc, options, streamingPaths);
         GrpcRequestFilter.installIn(grpc, pace.callMemory().share());
-        return new FairReadHandler(plaintext.newHandler(grpc), System::nanoTime);
+        return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);
     }
 
     @Override

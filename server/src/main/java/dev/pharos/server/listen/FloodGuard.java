@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Protects against HTTP/2 floods: closes connections that receive too many frames that cause work without being part of
- * a request, with the error {@code ENHANCE_YOUR_CALM}. Pings are limited by {@link KeepAlive}. Owned by the event loop
- * of the connection.
+ * a request, with the error {@code ENHANCE_YOUR_CALM}. Pings are limited by {@link KeepAlive}. Below these limits, the
+ * {@link FairReadHandler} slows floods down. Owned by the event loop of the connection.
  */
 final class FloodGuard extends Http2FrameListenerDecorator {
     static final int WINDOW_SECONDS = 10;
@@ -46,7 +46,7 @@ final class FloodGuard extends Http2FrameListenerDecorator {
 
     @Override
     public void onRstStreamRead(ChannelHandlerContext ctx, int streamId, long errorCode) throws Http2Exception {
-        updateWindow();
+        countWasted(ctx);
         if (++resets > MAX_RESETS) {
             throw flood(ctx, MAX_RESETS, "cancelled calls");
         }
@@ -75,6 +75,12 @@ final class FloodGuard extends Http2FrameListenerDecorator {
     }
 
     @Override
+    public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
+        countWasted(ctx);
+        super.onPingRead(ctx, data);
+    }
+
+    @Override
     public void onPingAckRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
         countIdle(ctx);
         super.onPingAckRead(ctx, data);
@@ -97,13 +103,17 @@ final class FloodGuard extends Http2FrameListenerDecorator {
     }
 
     private void countIdle(ChannelHandlerContext ctx) throws Http2Exception {
-        updateWindow();
+        countWasted(ctx);
         if (++idleFrames > MAX_IDLE_FRAMES) {
             throw flood(ctx, MAX_IDLE_FRAMES, "frames that ask for nothing");
         }
     }
 
-    private void updateWindow() {
+    private void countWasted(ChannelHandlerContext ctx) {
+        FairReadHandler reader = ctx.pipeline().get(FairReadHandler.class);
+        if (reader != null) {
+            reader.onWastedFrame();
+        }
         long now = clock.getAsLong();
         if (now - windowStartNanos > TimeUnit.SECONDS.toNanos(WINDOW_SECONDS)) {
             windowStartNanos = now;
