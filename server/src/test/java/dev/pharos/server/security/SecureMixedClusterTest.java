@@ -1,10 +1,12 @@
 package dev.pharos.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.Await;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.blackbox.MemoryFolder;
+import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.resources.ResourceCloser;
@@ -14,6 +16,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +104,50 @@ class SecureMixedClusterTest {
         assertAccess("early", joined, joined);
         assertAccess("late", joined, joined);
         assertSameState(pharos, joined);
+    }
+
+    @Test
+    void users_travel_in_backups_both_ways() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/etcdctl")), "skipped: etcd-client is not installed");
+        EtcdProcess first = startEtcd("first", freePeerUrl());
+        connect(first.endpoint()).enableAuth().addUser("early", APP);
+        String url = "http://127.0.0.1:" + EtcdProcess.freePort();
+
+        Path restored = backUpAndRestore(first.endpoint(), "pharos", url);
+        LocalCluster pharos = resources.register(LocalCluster.start(
+                restored,
+                "--name=default",
+                "--initial-cluster=default=" + url,
+                "--listen-peer-urls=" + url,
+                "--initial-advertise-peer-urls=" + url));
+        UserClient atPharos = connect(pharos.endpoint());
+        assertAccess("early", atPharos, atPharos);
+        atPharos.logIn("root").addUser("late", APP);
+
+        restored = backUpAndRestore(pharos.endpoint(), "etcd", url);
+        pharos.close();
+        EtcdProcess last = EtcdProcess.builder(folder.resolve("last"))
+                .dataDir(restored)
+                .peerUrl(url)
+                .start();
+        processes.add(last);
+        UserClient atEtcd = connect(last.endpoint());
+        assertAccess("early", atEtcd, atEtcd);
+        assertAccess("late", atEtcd, atEtcd);
+    }
+
+    /** Uses Debian's etcdctl, and returns the new data directory. */
+    private Path backUpAndRestore(String endpoint, String name, String peerUrl) throws Exception {
+        Path file = folder.resolve(name + ".db");
+        Path restored = folder.resolve(name);
+        for (String command : List.of(
+                "--endpoints=" + endpoint + " --user=root:secret-of-root snapshot save " + file,
+                "snapshot restore " + file + " --data-dir=" + restored + " --initial-cluster=default=" + peerUrl
+                        + " --initial-advertise-peer-urls=" + peerUrl)) {
+            Program.Result result = Program.run(folder, ("/usr/bin/etcdctl " + command).split(" ", -1));
+            assertThat(result.exit()).as(result.toString()).isZero();
+        }
+        return restored;
     }
 
     private static void addUserAndWrite(UserClient root, String user) {

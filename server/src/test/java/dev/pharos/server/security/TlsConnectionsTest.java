@@ -7,6 +7,7 @@ import dev.pharos.server.chaos.ProcessResources;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.hostile.ServiceQuality;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Holds many TLS connections beside a client whose calls must not fail, and prints what they cost. For a larger run,
  * use {@code -Dpharos.tls.connections=10000 -Dpharos.tls.heap.mib=384}; both processes need as many open files.
+ *
+ * <p>The threads that open the connections have the lowest priority. Real clients use the processors of other machines.
  */
 @Tag("long")
 @Timeout(900)
@@ -35,6 +39,7 @@ class TlsConnectionsTest {
     private static final int CONNECTIONS = Integer.getInteger("pharos.tls.connections", 500);
     private static final int HEAP_MIB = Integer.getInteger("pharos.tls.heap.mib", 128);
     private static final int THREADS = 8;
+    private static final long PAUSE_NANOS = 2_000_000;
     private static final String RANGE = "/etcdserverpb.KV/Range";
 
     /** Few enough to be measured before the first handshake times out. */
@@ -72,11 +77,13 @@ class TlsConnectionsTest {
 
     @Test
     void established_connections_stalled_handshakes_and_rapid_resets_do_not_affect_a_client() throws Exception {
-        serve("warm-up");
+        for (int i = 0; i < 4 * CONNECTIONS; i++) {
+            timeRead();
+        }
         serve("before");
         measure("established", CONNECTIONS, this::establish);
         serve("beside established connections");
-        serveDuring("rapid resets", 40, this::resetRapidly);
+        serveDuring("rapid resets", CONNECTIONS / 12, this::resetRapidly);
         // These come last, because they may use up the limit of connections.
         byte[] hello = server.clientHello("TLSv1.3", List.of("h2"));
         measure("stalled after the hello", MEASURED_HANDSHAKES, () -> stall(hello));
@@ -143,12 +150,18 @@ class TlsConnectionsTest {
     }
 
     private void serve(String what) {
-        List<Long> nanos = Stream.generate(this::timeRead).limit(500).toList();
+        List<Long> nanos =
+                Stream.generate(this::timeReadAfterPause).limit(CONNECTIONS / 2).toList();
         System.out.println(what + ": " + ServiceQuality.of(nanos, List.of()));
     }
 
     private void serveDuring(String what, int count, Step step) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        ExecutorService threads = Executors.newFixedThreadPool(
+                THREADS,
+                work -> new Thread(() -> {
+                    lowerPriority();
+                    work.run();
+                }));
         List<Long> nanos = new ArrayList<>();
         try {
             Callable<Void> task = () -> {
@@ -158,8 +171,8 @@ class TlsConnectionsTest {
             List<Future<Void>> steps =
                     Stream.generate(() -> threads.submit(task)).limit(count).toList();
             for (Future<Void> each : steps) {
-                if (!each.isDone() || nanos.isEmpty()) {
-                    nanos.add(timeRead());
+                while (!each.isDone() || nanos.isEmpty()) {
+                    nanos.add(timeReadAfterPause());
                 }
                 each.get();
             }
@@ -167,6 +180,26 @@ class TlsConnectionsTest {
             threads.shutdownNow();
         }
         System.out.println(what + ": " + ServiceQuality.of(nanos, List.of()));
+    }
+
+    /** Java's priorities have no effect on Linux. */
+    private static void lowerPriority() {
+        try {
+            String thread =
+                    Path.of("/proc/thread-self").toRealPath().getFileName().toString();
+            new ProcessBuilder("renice", "-n", "19", "-p", thread)
+                    .redirectOutput(Redirect.DISCARD)
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (IOException unavailable) {
+            System.out.println("the connections are opened at normal priority: " + unavailable);
+        }
+    }
+
+    private long timeReadAfterPause() {
+        LockSupport.parkNanos(PAUSE_NANOS);
+        return timeRead();
     }
 
     /** Writes would add their history to the measured heap. */
