@@ -18,14 +18,27 @@ final class ArchitectureTest {
             .allow("mvcc", "model", "failpoint", "index", "backend", "mvcc.record", "mvcc.read")
             .allow("watch.protocol")
             .allow("watch.match")
+            .allow("v2store", "backend", "cluster", "mvcc")
             .allow("bbolt")
-            .allow("backup", "model", "backend", "cluster", "mvcc.record", "bbolt")
-            .allow("datadir", "backend", "cluster", "mvcc", "bbolt")
+            .allow("backup", "v2store", "model", "backend", "cluster", "mvcc.record", "bbolt")
+            .allow("datadir", "v2store", "backend", "cluster", "mvcc", "bbolt")
             .allow("validation", "model")
             .allow("auth", "model", "lease", "validation")
-            .allow("apply", "auth", "model", "failpoint", "backend", "alarm", "cluster", "lease", "mvcc", "validation")
+            .allow(
+                    "apply",
+                    "v2store",
+                    "auth",
+                    "model",
+                    "failpoint",
+                    "backend",
+                    "alarm",
+                    "cluster",
+                    "lease",
+                    "mvcc",
+                    "validation")
             .allow(
                     "activestore",
+                    "v2store",
                     "auth",
                     "model",
                     "failpoint",
@@ -40,6 +53,7 @@ final class ArchitectureTest {
             .allow("proposal", "auth", "model", "apply")
             .allow(
                     "operations",
+                    "v2store",
                     "auth",
                     "model",
                     "failpoint",

@@ -15,6 +15,7 @@ import dev.pharos.kvstore.lease.LeaseReaper;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.operations.LeaseProposer;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.proposal.Proposer.ProposerCallbacks;
@@ -23,7 +24,6 @@ import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchHubContext;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.record.LogIdentity;
-import dev.pharos.raft.transport.Transport;
 import dev.pharos.server.adapter.HttpLeaderClient;
 import dev.pharos.server.adapter.MemberHealthAdapter;
 import dev.pharos.server.adapter.PeerMembershipSync;
@@ -39,8 +39,6 @@ import dev.pharos.server.clusterversion.DowngradeMonitor;
 import dev.pharos.server.clusterversion.MemberPublisher;
 import dev.pharos.server.clusterversion.PeerVersionCollector;
 import dev.pharos.server.config.FeatureGate;
-import dev.pharos.server.config.SecurityOptions;
-import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.corruption.InitialCorruptCheck;
@@ -91,11 +89,12 @@ import dev.pharos.server.telemetry.RejectedConnectionLog;
 import dev.pharos.server.telemetry.SlowRequestLog;
 import dev.pharos.server.telemetry.SnapshotInstallLog;
 import dev.pharos.server.tls.MemberTls;
+import dev.pharos.server.v2.V2Api;
+import dev.pharos.server.v2.V2PeerStatistics;
 import dev.pharos.server.warmup.WarmUp;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -129,6 +128,7 @@ public final class KvServer implements AutoCloseable {
     private final ActiveStore store;
     private final WatchHub watchHub;
     private final EventLoops eventLoops;
+    private final V2PeerStatistics peerStatistics;
     private final MemberContext member;
     private final Authenticator authenticator;
     private final ClientEndpoints clientEndpoints;
@@ -183,7 +183,9 @@ public final class KvServer implements AutoCloseable {
         PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout(), tls.peers()));
         RestoreCheck restoreCheck = new RestoreCheck(options, dataDir, peerClient, log);
         lockDataDir(dataDir, restoreCheck);
-        this.auditLog = options.security().audit().map(this::openAuditLog);
+        this.auditLog = options.security()
+                .audit()
+                .map(audit -> resources.register(MetricsBindings.openAuditLog(audit, metrics, log)));
         this.pools = resources.register(WorkerPools.start());
         RaftStorage raftStorage = resources.register(new RaftStorage(dataDir, options.storage(), pools.segments()));
 
@@ -208,7 +210,10 @@ public final class KvServer implements AutoCloseable {
         bootstrap.requireStartable(store.replicatedState().cluster().state());
         checkForCorruption(bootstrap, peerHashes);
         membership.follow(store.replicatedState().cluster().state());
-        this.member = startRaftNode(bootstrap, raftStorage, network, membership);
+        LeadershipListener leadership = new LeadershipListener(
+                store.replicatedState().leases(), options.raft().election(), metrics, log, onFailure);
+        this.peerStatistics = new V2PeerStatistics(leadership::leaderSince);
+        this.member = startRaftNode(bootstrap, raftStorage, network, membership, leadership);
 
         this.authenticator = resources.register(new Authenticator(member, options.security(), log));
         GrpcServiceSet services = resources.register(createServices(membership, peerClient));
@@ -216,14 +221,18 @@ public final class KvServer implements AutoCloseable {
                 new MemberHealthAdapter(member, options.raft().election().multipliedBy(2));
         openPeerEndpoints(services, health, network);
         restoreCheck.awaitRestoredPeer();
-        network.attach(member.node());
+        network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient);
         logins = authenticator::onApplied;
         startLeaderTasks(services, membership, peerHashes);
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
-        this.clientEndpoints = openClientEndpoints(services, health, clientResources);
-        resources.register(() -> clientEndpoints.drain(services::endStreams));
+        V2Api v2 = resources.register(createV2Api(services, network));
+        this.clientEndpoints = openClientEndpoints(services, v2, health, clientResources);
+        resources.register(() -> clientEndpoints.drain(() -> {
+            services.endStreams();
+            v2.endWatches();
+        }));
     }
 
     private void lockDataDir(DataDir dataDir, RestoreCheck restoreCheck) throws InterruptedException {
@@ -270,7 +279,7 @@ public final class KvServer implements AutoCloseable {
                 self,
                 connectionOptions,
                 new PeerDialer(eventLoops, connectionOptions.dialTimeout(), tls.peers()),
-                SnapshotTransferAdapter.ports(store, receivedSnapshots),
+                SnapshotTransferAdapter.ports(store, receivedSnapshots, peerLimits.maxSnapshotHeaderBytes()),
                 listener);
     }
 
@@ -294,15 +303,22 @@ public final class KvServer implements AutoCloseable {
 
     /** Starts applying committed entries. */
     private MemberContext startRaftNode(
-            Bootstrap bootstrap, RaftStorage raftStorage, PeerNetwork network, PeerMembershipSync membership) {
+            Bootstrap bootstrap,
+            RaftStorage raftStorage,
+            PeerNetwork network,
+            PeerMembershipSync membership,
+            LeadershipListener leadership) {
         LeaseStore leases = store.replicatedState().leases();
-        LeadershipListener leadership =
-                new LeadershipListener(leases, options.raft().election(), metrics, log, onFailure);
+
         RaftNode<AppliedResult> node = resources.register(RaftNodeFactory.builder(
                         bootstrap,
                         raftStorage.storage(),
                         createStateMachine(leadership, membership),
-                        withHeartbeatDelayDetection(network),
+                        HeartbeatDelayDetector.reporting(
+                                peerStatistics.measuring(network),
+                                options.raft().heartbeat(),
+                                metrics,
+                                log),
                         options)
                 .observer(leadership)
                 .start());
@@ -314,7 +330,7 @@ public final class KvServer implements AutoCloseable {
         MemberContext context = new MemberContext(
                 node,
                 createProposer(node, memberId),
-                createLinearizableReads(node, memberId),
+                new LinearizableReads(node, memberId, MetricsBindings.readCallbacks(metrics)),
                 store::replicatedState,
                 new OperationMetricsRecorder(metrics));
         Future<?> unused = LeaseReaper.start(leases, new LeaseProposer(context), pools.leases(), System::nanoTime);
@@ -335,19 +351,6 @@ public final class KvServer implements AutoCloseable {
                 componentOptions.membershipRules());
     }
 
-    private Transport withHeartbeatDelayDetection(Transport network) {
-        Duration interval = options.raft().heartbeat();
-        return new HeartbeatDelayDetector(network, interval, System::nanoTime, (to, exceeded) -> {
-            metrics.raft().heartbeatSendFailures.increment();
-            log.warn("leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow"
-                            + " disk")
-                    .with("to", Long.toHexString(to))
-                    .with("heartbeat-interval", interval)
-                    .with("exceeded-duration", exceeded)
-                    .write();
-        });
-    }
-
     private Proposer createProposer(RaftNode<AppliedResult> node, long memberId) {
         RequestIdGenerator ids = new RequestIdGenerator(memberId, System.currentTimeMillis());
         ProposerCallbacks callbacks = new ProposerCallbacks(
@@ -355,12 +358,6 @@ public final class KvServer implements AutoCloseable {
                 metrics.raft().proposalsFailed::increment,
                 MetricsBindings.proposalMeter(metrics));
         return new Proposer(node, ids, componentOptions.proposals(), pools.timer(), callbacks);
-    }
-
-    private LinearizableReads createLinearizableReads(RaftNode<AppliedResult> node, long memberId) {
-        LinearizableReads.ReadCallbacks readCallbacks = new LinearizableReads.ReadCallbacks(
-                metrics.raft().readIndexesFailed::increment, metrics.raft().slowReadIndexes::increment);
-        return new LinearizableReads(node, memberId, readCallbacks);
     }
 
     private GrpcServiceSet createServices(PeerMembershipSync membership, PeerClient peerClient) {
@@ -400,8 +397,23 @@ public final class KvServer implements AutoCloseable {
         AutoCompactionTask.start(options.storage().compaction().retention(), services.kv(), pools.timer(), log);
     }
 
+    /** Also starts the expiry of v2 keys, which other members may have written even if this one serves no v2 API. */
+    private V2Api createV2Api(GrpcServiceSet services, PeerNetwork network) {
+        V2Api v2 = new V2Api(new V2Api.Context(
+                V2Operations.start(member, options.storage().quotaBytes().orElse(0), network::lacksV2, pools.timer()),
+                services.cluster(),
+                peerStatistics,
+                authenticator,
+                auditLog,
+                pools.readers(),
+                options.service().limits().maxRequestBytes(),
+                componentOptions.memory().v2ResponseBytes()));
+        metrics.v2().watchers.setSource(v2::watchCount);
+        return v2;
+    }
+
     private ClientEndpoints openClientEndpoints(
-            GrpcServiceSet services, MemberHealthAdapter health, ResourceCloser clientResources) {
+            GrpcServiceSet services, V2Api v2, MemberHealthAdapter health, ResourceCloser clientResources) {
         metrics.grpc()
                 .track(services.definitions().stream()
                         .map(ServerServiceDefinition::getServiceDescriptor)
@@ -421,7 +433,7 @@ public final class KvServer implements AutoCloseable {
                 .open(
                         grpc,
                         inProcessServer,
-                        new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser));
+                        new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser, v2));
         clientResources.register(endpoints::close);
         return endpoints;
     }
@@ -446,19 +458,6 @@ public final class KvServer implements AutoCloseable {
                         authenticator,
                         auditLog,
                         options.service().limits().maxTxnOps()));
-    }
-
-    private AuditLog openAuditLog(SecurityOptions.AuditOptions audit) {
-        try {
-            return resources.register(new AuditLog(
-                    audit.file(),
-                    audit.rotation(),
-                    metrics.security().lostAuditRecords.with(audit.file().toString())::add,
-                    log));
-        } catch (IOException failure) {
-            throw new SecuritySetupException(
-                    "--audit-log", "create its directory and allow writing: " + failure, failure);
-        }
     }
 
     /** The port of the first client URL. */

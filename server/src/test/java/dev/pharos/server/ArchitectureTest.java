@@ -20,7 +20,8 @@ final class ArchitectureTest {
             .allow("http", "receive", "http.exchange", "http.json", "http.gateway", "http.health", "listen")
             .allow("rpc.message")
             .allow("coordination")
-            .allow("auth", "logging", "config", "tls", "http.gateway")
+            .allow("auth", "logging", "config", "tls", "http.exchange", "http.gateway")
+            .allow("v2", "logging", "receive", "http.exchange", "http.gateway", "auth")
             .allow("rpc", "logging", "auth", "coordination", "rpc.message")
             .allow("systemd", "logging")
             .allow("warmup", "listen")
@@ -75,6 +76,7 @@ final class ArchitectureTest {
                     "bootstrap")
             .allow(
                     PackageMap.ENTRANCE,
+                    "v2",
                     "auth",
                     "tls",
                     "logging",

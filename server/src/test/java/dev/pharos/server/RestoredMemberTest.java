@@ -11,6 +11,7 @@ import dev.pharos.kvstore.datadir.RestoredDataDir;
 import dev.pharos.raft.storage.record.LogIdentity;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.server.v2.V2Client;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotRequest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -91,6 +92,13 @@ class RestoredMemberTest {
                             .map(RestoredMemberTest::startLater)
                             .toArray(CompletableFuture[]::new))
                     .get();
+
+            for (LocalServer member : cluster.members()) {
+                assertThat(V2Client.at(member.clientUrl())
+                                .get("/keys/dir/before")
+                                .value())
+                        .isEqualTo("1");
+            }
             for (LocalServer member : cluster.members()) {
                 try (LocalClusterClient client = new LocalClusterClient(member)) {
                     assertThat(client.value("before")).isEqualTo("1");
@@ -151,6 +159,9 @@ class RestoredMemberTest {
         try (LocalClusterClient client = new LocalClusterClient(cluster.leader());
                 OutputStream out = Files.newOutputStream(backup)) {
             client.kv().put(put("before", "1"));
+            V2Client.at(cluster.leader().clientUrl())
+                    .put("/keys/dir/before", "value=1")
+                    .ok();
             client.maintenance()
                     .snapshot(SnapshotRequest.getDefaultInstance())
                     .forEachRemaining(chunk -> write(chunk.getBlob().toByteArray(), out));

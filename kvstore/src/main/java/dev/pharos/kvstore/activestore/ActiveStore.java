@@ -121,6 +121,7 @@ public final class ActiveStore implements SnapshotInstaller, AutoCloseable {
         watchForFailure(current);
         callbacks.installListener().stepCompleted(SnapshotInstallStep.PUBLISHED);
         previous.state().writer().markReplaced();
+        previous.state().state().v2().history().markReplaced();
         retire(previous);
         installation.finish(snapshot);
         return current.state();

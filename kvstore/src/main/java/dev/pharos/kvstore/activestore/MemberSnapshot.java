@@ -4,7 +4,10 @@ import dev.pharos.kvstore.apply.AppliedStateReader;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendSnapshot;
 import dev.pharos.kvstore.backup.Backup;
+import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.V2MembershipJson;
+import dev.pharos.kvstore.v2store.V2SnapshotWriter;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
@@ -24,23 +27,31 @@ public final class MemberSnapshot implements AutoCloseable {
         this.database = database;
     }
 
-    /** Creates a snapshot of the published state; reads all rows once. */
-    public static MemberSnapshot of(Backend backend) {
+    /**
+     * Creates a snapshot of the published state; reads all rows once. While members of etcd may need the v2 tree, it is
+     * in the message, where they expect it. Otherwise it is in the database, which has no size limit.
+     *
+     * @param maxDataBytes the limit for a v2 tree in the message
+     */
+    public static MemberSnapshot of(Backend backend, int maxDataBytes) {
         BackendSnapshot rows = backend.snapshot();
         Snapshot snapshot;
+        boolean isInMessage;
         try {
-            snapshot = snapshot(new AppliedStateReader(rows));
+            AppliedStateReader stored = new AppliedStateReader(rows);
+            ClusterState cluster = stored.cluster();
+            isInMessage = V2Store.isSharedWithEtcd(cluster.version());
+            Payload data = isInMessage
+                    ? Payload.wrap(V2SnapshotWriter.json(rows, cluster, maxDataBytes))
+                    : Payload.utf8(V2MembershipJson.json(cluster));
+            AppliedState applied = stored.applied();
+            snapshot = new Snapshot(applied.applied(), applied.membership(), data);
         } catch (RuntimeException failed) {
             rows.close();
             throw failed;
         }
-        return new MemberSnapshot(snapshot, Backup.of(rows));
-    }
-
-    private static Snapshot snapshot(AppliedStateReader stored) {
-        AppliedState applied = stored.applied();
-        return new Snapshot(
-                applied.applied(), applied.membership(), Payload.utf8(V2MembershipJson.json(stored.cluster())));
+        return new MemberSnapshot(
+                snapshot, Backup.of(rows, isInMessage ? Backup.Content.WITHOUT_V2_TREE : Backup.Content.WITH_V2_TREE));
     }
 
     /**

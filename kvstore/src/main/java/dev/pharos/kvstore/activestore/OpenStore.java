@@ -9,10 +9,12 @@ import dev.pharos.kvstore.apply.ResponseHeaderFactory;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.wire.value.Bytes;
 
 /** An opened backend with the state that was read from it. */
@@ -35,13 +37,16 @@ record OpenStore(Backend backend, LoadedState state) {
         leases.restore(reader.leases());
         MvccStore store = MvccStore.open(backend, options, (key, lease) -> attach(key, lease, leases));
         AppliedStateWriter writer = new AppliedStateWriter(backend, store);
+        ClusterState cluster = reader.cluster();
+        V2Store v2 = new V2Store(backend, store, cluster);
         ReplicatedState replicated = new ReplicatedState(
                 store,
                 leases,
                 writer,
                 new AlarmStore(reader.alarms(), writer),
-                new ClusterStateStore(reader.cluster(), writer),
+                new ClusterStateStore(cluster, writer, v2::clusterChanged),
                 new AuthStore(reader.auth(), writer),
+                v2,
                 headerFactory);
         return new OpenStore(backend, new LoadedState(replicated, writer, reader.applied()));
     }
@@ -63,6 +68,7 @@ record OpenStore(Backend backend, LoadedState state) {
                 replicated.alarms(),
                 replicated.cluster(),
                 replicated.auth(),
+                replicated.v2(),
                 replicated.headerFactory());
         return new OpenStore(backend, new LoadedState(withLeases, state.writer(), state.applied()));
     }

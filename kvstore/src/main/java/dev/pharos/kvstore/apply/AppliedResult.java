@@ -2,6 +2,8 @@ package dev.pharos.kvstore.apply;
 
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.v2store.V2Event;
+import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -12,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class AppliedResult {
     private static final CompletionStage<?> NO_WORK = CompletableFuture.completedFuture(null);
 
-    private final @Nullable Message response;
-    private final @Nullable RequestRejectedException error;
+    /** A message, or the event of a v2 request. */
+    private final @Nullable Object response;
+
+    private final @Nullable RuntimeException error;
     private final CompletionStage<?> backgroundWork;
 
     private AppliedResult(
-            @Nullable Message response, @Nullable RequestRejectedException error, CompletionStage<?> backgroundWork) {
+            @Nullable Object response, @Nullable RuntimeException error, CompletionStage<?> backgroundWork) {
         this.response = response;
         this.error = error;
         this.backgroundWork = backgroundWork;
@@ -32,6 +36,14 @@ public final class AppliedResult {
         return new AppliedResult(response, null, backgroundWork);
     }
 
+    static AppliedResult of(V2Event event) {
+        return new AppliedResult(event, null, NO_WORK);
+    }
+
+    static AppliedResult rejected(V2Exception error) {
+        return new AppliedResult(null, error, NO_WORK);
+    }
+
     static AppliedResult rejected(EtcdError error) {
         return rejected(new RequestRejectedException(error));
     }
@@ -44,8 +56,9 @@ public final class AppliedResult {
      * Returns the response.
      *
      * @throws RequestRejectedException if the command was rejected
+     * @throws V2Exception if a v2 request was rejected
      */
-    public <T extends Message> T response(Class<T> type) {
+    public <T> T response(Class<T> type) {
         if (error != null) {
             throw error;
         }
@@ -54,12 +67,19 @@ public final class AppliedResult {
 
     /** Returns the encoded size of the response, which is close to its size in memory. */
     int sizeBytes() {
-        return response == null ? 0 : response.getSerializedSize();
+        if (response instanceof Message message) {
+            return message.getSerializedSize();
+        }
+        if (error instanceof V2Exception rejected) {
+            return rejected.detail().length();
+        }
+        return response instanceof V2Event event ? event.sizeBytes() : 0;
     }
 
     /** Whether the command was rejected because its credentials were missing or outdated. */
     public boolean needsNewCredentials() {
-        return error != null && error.error().wantsNewToken();
+        return error instanceof RequestRejectedException rejected
+                && rejected.error().wantsNewToken();
     }
 
     public boolean isRejected() {

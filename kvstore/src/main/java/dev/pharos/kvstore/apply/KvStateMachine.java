@@ -1,13 +1,14 @@
 package dev.pharos.kvstore.apply;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.ChangeBatchListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.v2store.V2Exception;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.raft.check.Invariant;
 import dev.pharos.raft.model.Entry;
@@ -19,11 +20,13 @@ import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.statemachine.ProposalResults;
 import dev.pharos.raft.statemachine.SnapshotImage;
 import dev.pharos.raft.statemachine.StateMachine;
+import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Applies the Raft log to the store. The changes of all entries in a batch become visible with one write, which also
@@ -77,6 +80,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     private record ActiveState(
             MvccStore store,
             LeaseStore leases,
+            V2Store v2,
             AppliedStateWriter writer,
             CommandExecutor executor,
             MembershipApplier memberships) {
@@ -84,6 +88,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
             return new ActiveState(
                     state.store(),
                     state.leases(),
+                    state.v2(),
                     writer,
                     new CommandExecutor(state),
                     new MembershipApplier(state.cluster(), rules));
@@ -117,15 +122,14 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
             listeners.terms().termStarted(entry.term());
         } else {
             Failpoint.BEFORE_APPLY_ONE_ENTRY_NORMAL.hit();
-            InternalRaftRequest request = parse(entry);
-            long startNanos = System.nanoTime();
-            long requestId = requestId(request);
-            boolean awaited = results.isAwaited(requestId);
-            AppliedResult appliedResult = state.executor().execute(request, entry.id(), awaited);
-            listeners.applies().applied(request, appliedResult, System.nanoTime() - startNanos);
-            if (awaited) {
-                answers.add(new PendingResult(requestId, appliedResult));
-                answerBytes += appliedResult.sizeBytes();
+            try {
+                if (V2RequestTranslator.isV2Request(entry.data().array())) {
+                    applyV2(Request.parseFrom(entry.data().array()), entry, results);
+                } else {
+                    applyV3(parse(entry), entry, results);
+                }
+            } catch (IOException malformed) {
+                throw new IllegalStateException("entry " + entry.id() + " is not a command", malformed);
             }
         }
         applied = new AppliedState(entry.id(), applied.membership());
@@ -134,27 +138,56 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         }
     }
 
-    private static InternalRaftRequest parse(Entry entry) {
-        try {
-            CodedInputStream in = CodedInputStream.newInstance(entry.data().array());
-            in.setRecursionLimit(MAX_NESTING);
-            InternalRaftRequest request = InternalRaftRequest.parseFrom(in);
-            // A v2 request with an empty path and value, such as the QGET of /health in etcd 3.4, parses as both.
-            return request.hasRange() && request.hasPut()
-                    ? V2RequestTranslator.translate(
-                            Request.parseFrom(entry.data().array()))
-                    : request;
-        } catch (IOException cause) {
-            return parseLegacy(entry, cause);
+    private static InternalRaftRequest parse(Entry entry) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(entry.data().array());
+        in.setRecursionLimit(MAX_NESTING);
+        return InternalRaftRequest.parseFrom(in);
+    }
+
+    private void applyV3(InternalRaftRequest request, Entry entry, ProposalResults<AppliedResult> results) {
+        long startNanos = System.nanoTime();
+        long requestId = requestId(request);
+        boolean awaited = results.isAwaited(requestId);
+        AppliedResult appliedResult = state.executor().execute(request, entry.id(), awaited);
+        listeners.applies().applied(request, appliedResult, System.nanoTime() - startNanos);
+        if (awaited) {
+            answerAfterBatch(requestId, appliedResult);
         }
     }
 
-    private static InternalRaftRequest parseLegacy(Entry entry, IOException cause) {
-        try {
-            return V2RequestTranslator.translate(Request.parseFrom(entry.data().array()));
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new IllegalStateException("entry " + entry.id() + " is not a command", cause);
+    private void applyV2(Request request, Entry entry, ProposalResults<AppliedResult> results) {
+        Optional<InternalRaftRequest> aboutCluster = V2RequestTranslator.translate(request);
+        if (aboutCluster.isPresent()) {
+            applyV3(aboutCluster.get(), entry, results);
+            return;
         }
+        if (state.v2().needsNewBatch(request)) {
+            batchApplied(results);
+        }
+        long startNanos = System.nanoTime();
+        AppliedResult appliedResult = executeV2(request);
+        listeners
+                .applies()
+                .applied(InternalRaftRequest.getDefaultInstance(), appliedResult, System.nanoTime() - startNanos);
+        if (results.isAwaited(request.getID())) {
+            answerAfterBatch(request.getID(), appliedResult);
+        }
+    }
+
+    private AppliedResult executeV2(Request request) {
+        try {
+            return state.v2()
+                    .apply(request)
+                    .map(AppliedResult::of)
+                    .orElseGet(() -> AppliedResult.of(EmptyResponse.getDefaultInstance()));
+        } catch (V2Exception rejected) {
+            return AppliedResult.rejected(rejected);
+        }
+    }
+
+    private void answerAfterBatch(long requestId, AppliedResult appliedResult) {
+        answers.add(new PendingResult(requestId, appliedResult));
+        answerBytes += appliedResult.sizeBytes();
     }
 
     private static long requestId(InternalRaftRequest request) {
@@ -182,6 +215,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
     public void batchApplied(ProposalResults<AppliedResult> results) {
         Failpoint.COMMIT_BEFORE_PRE_COMMIT_HOOK.hit();
         state.writer().saveApplied(applied);
+        state.v2().completeBatch();
         Failpoint.COMMIT_AFTER_PRE_COMMIT_HOOK.hit();
         Failpoint.BEFORE_COMMIT.hit();
         long startNanos = System.nanoTime();
@@ -189,6 +223,7 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         listeners.applies().batchWritten(System.nanoTime() - startNanos);
         Failpoint.AFTER_COMMIT.hit();
         state.leases().completeRevokes();
+        state.v2().published();
         answers.forEach(pendingResult -> results.complete(pendingResult.requestId(), pendingResult.appliedResult()));
         answers.clear();
         answerBytes = 0;

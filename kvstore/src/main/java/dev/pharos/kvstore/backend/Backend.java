@@ -2,14 +2,18 @@ package dev.pharos.kvstore.backend;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -83,6 +87,11 @@ public final class Backend implements RowReader, AutoCloseable {
         return rows.scan(family);
     }
 
+    @Override
+    public BackendCursor scan(ColumnFamily family, byte[] end) {
+        return rows.scan(family, end);
+    }
+
     public RowBatch newBatch() {
         return new RowBatch(database);
     }
@@ -147,6 +156,23 @@ public final class Backend implements RowReader, AutoCloseable {
     /** Returns the size of the row files. */
     public long diskBytes() {
         return property("rocksdb.total-sst-files-size");
+    }
+
+    /** Returns about how much space the rows from one key up to another take, in files and in memory. */
+    public long approximateBytes(ColumnFamily family, byte[] from, byte[] end) {
+        database.counter().acquire();
+        try (Slice start = new Slice(from);
+                Slice limit = new Slice(end)) {
+            long[] sizes = database.rocks()
+                    .getApproximateSizes(
+                            database.handle(family),
+                            List.of(new Range(start, limit)),
+                            SizeApproximationFlag.INCLUDE_FILES,
+                            SizeApproximationFlag.INCLUDE_MEMTABLES);
+            return sizes[0];
+        } finally {
+            database.counter().release();
+        }
     }
 
     /** Returns the size of the rows that aren't on disk yet. */

@@ -11,13 +11,13 @@ import org.rocksdb.RocksIterator;
  */
 public final class BackendCursor implements AutoCloseable {
     private final RocksIterator iterator;
-    private final ReferenceCounter counter;
+    private final Runnable release;
     private boolean isPositioned;
     private boolean closed;
 
-    BackendCursor(RocksIterator iterator, ReferenceCounter counter) {
+    BackendCursor(RocksIterator iterator, Runnable release) {
         this.iterator = iterator;
-        this.counter = counter;
+        this.release = release;
     }
 
     /** Moves to the first row whose key is greater or equal. Returns false if there is none. */
@@ -75,7 +75,7 @@ public final class BackendCursor implements AutoCloseable {
         if (!closed) {
             closed = true;
             iterator.close();
-            counter.release();
+            release.run();
         }
     }
 }

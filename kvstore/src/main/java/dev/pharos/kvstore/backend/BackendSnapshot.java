@@ -56,6 +56,15 @@ public final class BackendSnapshot implements RowReader, AutoCloseable {
     }
 
     @Override
+    public BackendCursor scan(ColumnFamily family, byte[] end) {
+        try {
+            return rows.scan(family, end);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    @Override
     public void close() {
         cleanable.clean();
     }

@@ -20,7 +20,9 @@ public enum ColumnFamily {
     MEMBERS_REMOVED("members_removed"),
     AUTH("auth"),
     AUTH_USERS("authUsers"),
-    AUTH_ROLES("authRoles");
+    AUTH_ROLES("authRoles"),
+    /** The tree of the v2 API. */
+    V2("v2");
 
     private final String storedName;
 
@@ -38,7 +40,7 @@ public enum ColumnFamily {
 
     /** Returns whether the size depends on the user's data. */
     boolean isLarge() {
-        return this == CURRENT || this == HISTORY;
+        return this == CURRENT || this == HISTORY || this == V2;
     }
 
     static Optional<ColumnFamily> named(String storedName) {

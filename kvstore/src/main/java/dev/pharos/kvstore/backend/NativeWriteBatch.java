@@ -35,6 +35,14 @@ final class NativeWriteBatch implements AutoCloseable {
         }
     }
 
+    void deleteRange(ColumnFamily family, byte[] from, byte[] end) {
+        try {
+            batch.deleteRange(database.handle(family), from, end);
+        } catch (RocksDBException failed) {
+            throw failure(failed);
+        }
+    }
+
     private static BackendException failure(RocksDBException failed) {
         return new BackendException("adding to a write batch failed: " + failed.getMessage(), failed);
     }

@@ -3,6 +3,7 @@ package dev.pharos.kvstore.backend;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Slice;
 
 /** Reads rows with fixed options: the current rows, a snapshot, or only rows on disk. Thread-safe. */
 final class RocksRowReader implements RowReader {
@@ -31,16 +32,27 @@ final class RocksRowReader implements RowReader {
     @Override
     public BackendCursor scan(ColumnFamily family) {
         database.counter().acquire();
-        boolean succeeded = false;
+        return open(family, options, database.counter()::release);
+    }
+
+    @Override
+    public BackendCursor scan(ColumnFamily family, byte[] end) {
+        database.counter().acquire();
+        Slice bound = new Slice(end);
+        ReadOptions bounded = new ReadOptions(options).setIterateUpperBound(bound);
+        return open(family, bounded, () -> {
+            bounded.close();
+            bound.close();
+            database.counter().release();
+        });
+    }
+
+    private BackendCursor open(ColumnFamily family, ReadOptions reading, Runnable release) {
         try {
-            BackendCursor cursor = new BackendCursor(
-                    database.rocks().newIterator(database.handle(family), options), database.counter());
-            succeeded = true;
-            return cursor;
-        } finally {
-            if (!succeeded) {
-                database.counter().release();
-            }
+            return new BackendCursor(database.rocks().newIterator(database.handle(family), reading), release);
+        } catch (RuntimeException | Error failed) {
+            release.run();
+            throw failed;
         }
     }
 }

@@ -19,6 +19,7 @@ public final class RowBatch {
     private static final int COUNT_OFFSET = 8;
     private static final byte PUT = 0x05;
     private static final byte DELETE = 0x04;
+    private static final byte DELETE_RANGE = 0x0e;
     private static final int MAX_VARINT_BYTES = 5;
 
     /** Larger arrays aren't kept for reuse. */
@@ -77,6 +78,18 @@ public final class RowBatch {
         }
         start(DELETE, family, key.length, 0);
         append(key);
+    }
+
+    /** Deletes the rows from one key up to another, however many they are. */
+    public void deleteRange(ColumnFamily family, byte[] from, byte[] end) {
+        NativeWriteBatch large = nativeBatchFor(from.length + end.length);
+        if (large != null) {
+            large.deleteRange(family, from, end);
+            return;
+        }
+        start(DELETE_RANGE, family, from.length, end.length);
+        append(from);
+        value(end, Bytes.EMPTY);
     }
 
     public boolean isEmpty() {

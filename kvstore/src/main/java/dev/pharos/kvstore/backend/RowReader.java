@@ -9,4 +9,9 @@ public interface RowReader {
 
     /** Opens a cursor for all rows of a column family. It isn't affected by later changes. */
     BackendCursor scan(ColumnFamily family);
+
+    /**
+     * Opens a cursor that ends before a key. Unlike a check by the caller, it doesn't search deleted rows beyond it.
+     */
+    BackendCursor scan(ColumnFamily family, byte[] end);
 }

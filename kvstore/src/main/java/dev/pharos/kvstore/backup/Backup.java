@@ -12,7 +12,9 @@ import dev.pharos.kvstore.bbolt.BoltDatabaseWriter;
 import dev.pharos.kvstore.bbolt.BucketCursor;
 import dev.pharos.kvstore.bbolt.BucketRows;
 import dev.pharos.kvstore.bbolt.InMemoryBucket;
+import dev.pharos.kvstore.v2store.V2Store;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,12 @@ public final class Backup implements AutoCloseable {
     private static final byte[] AUTH_DISABLED = {0};
     private static final byte[] FIRST_AUTH_REVISION = {0, 0, 0, 0, 0, 0, 0, 1};
 
+    /** Whether a v2 tree goes into a bucket of its own, which etcd ignores. */
+    public enum Content {
+        WITH_V2_TREE,
+        WITHOUT_V2_TREE
+    }
+
     private final BackendSnapshot rows;
     private final BoltDatabaseWriter plan;
 
@@ -41,13 +49,17 @@ public final class Backup implements AutoCloseable {
 
     /** Creates a backup of the published state. */
     public static Backup of(Backend backend) {
-        return of(backend.snapshot());
+        return of(backend.snapshot(), Content.WITH_V2_TREE);
     }
 
     /** Creates a backup of these rows. They are closed together with it, or if this method fails. */
-    public static Backup of(BackendSnapshot rows) {
+    public static Backup of(BackendSnapshot rows, Content content) {
         try {
-            return new Backup(rows, BoltDatabaseWriter.of(buckets(rows)));
+            List<BucketRows> buckets = new ArrayList<>(buckets(rows));
+            if (content == Content.WITH_V2_TREE && V2Store.isUsed(rows)) {
+                buckets.add(new FamilyBucket(ColumnFamily.V2.storedName(), rows, ColumnFamily.V2));
+            }
+            return new Backup(rows, BoltDatabaseWriter.of(buckets));
         } catch (RuntimeException failed) {
             rows.close();
             throw failed;
@@ -82,7 +94,7 @@ public final class Backup implements AutoCloseable {
         return new InMemoryBucket("auth", content);
     }
 
-    /** Returns a checksum of all stored data, except for this member's position in the log and its storage version. */
+    /** Returns a checksum of etcd's buckets, except for this member's position in the log and its storage version. */
     public static int hash(Backend backend) {
         try (BackendSnapshot rows = backend.snapshot()) {
             CRC32C hash = new CRC32C();

@@ -10,10 +10,18 @@ import java.util.Set;
  * Holds the cluster state and changes it with the applied log entries. Changed on the apply thread, read on any thread.
  */
 public final class ClusterStateStore {
+    /** Receives the changes for which etcd also writes to its v2 tree. */
+    @FunctionalInterface
+    public interface V2Listener {
+        void clusterChanged(ClusterState cluster, int v2Writes);
+    }
+
     private final ClusterPersistence rows;
+    private final V2Listener v2;
     private volatile ClusterState state;
 
-    public ClusterStateStore(ClusterState start, ClusterPersistence rows) {
+    public ClusterStateStore(ClusterState start, ClusterPersistence rows, V2Listener v2) {
+        this.v2 = v2;
         this.state = start;
         this.rows = rows;
     }
@@ -27,6 +35,7 @@ public final class ClusterStateStore {
         members.put(member.id(), member);
         state = new ClusterState(members, state.removed(), state.version(), state.downgrade());
         rows.save(member);
+        v2.clusterChanged(state, 1);
     }
 
     /** Sets the name and client URLs that a member has published. Does nothing if the member has been removed. */
@@ -41,11 +50,13 @@ public final class ClusterStateStore {
         removed.add(id);
         state = new ClusterState(members, removed, state.version(), state.downgrade());
         rows.deleteMember(id);
+        v2.clusterChanged(state, 2);
     }
 
     public void setVersion(String version) {
         state = new ClusterState(state.members(), state.removed(), version, state.downgrade());
         rows.saveVersion(version);
+        v2.clusterChanged(state, 1);
     }
 
     /** Starts a downgrade of the cluster, or cancels it with {@link DowngradeTarget#NONE}. */

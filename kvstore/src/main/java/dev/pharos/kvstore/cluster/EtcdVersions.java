@@ -17,6 +17,9 @@ public final class EtcdVersions {
     /** The storage version of data without a version field, which all earlier releases write. */
     private static final String STORAGE_WITHOUT_VERSION = "3.5.0";
 
+    /** From this release on, a member of etcd ends its process when it applies a write of the v2 API. */
+    public static final String FIRST_WITHOUT_V2 = "3.6.0";
+
     /** The lowest cluster version in which this server can be a member. */
     public static final String LOWEST_CLUSTER = "3.0.0";
 

@@ -19,7 +19,20 @@ public final class V2MembershipJson {
 
     private V2MembershipJson() {}
 
+    /** Returns a v2 store that contains only the membership. */
     public static String json(ClusterState cluster) {
+        JsonObject top = new JsonObject();
+        top.add("0", clusterDirectory(cluster));
+        top.add("1", directory("/1", new JsonObject()));
+        JsonObject store = new JsonObject();
+        store.add("Root", directory("/", top));
+        store.addProperty("CurrentIndex", INDEX);
+        store.addProperty("CurrentVersion", VERSION);
+        return store.toString();
+    }
+
+    /** Returns the node {@code /0} of a v2 store. */
+    public static JsonObject clusterDirectory(ClusterState cluster) {
         JsonObject clusterNode = new JsonObject();
         clusterNode.add("members", members(cluster));
         if (!cluster.removed().isEmpty()) {
@@ -28,14 +41,7 @@ public final class V2MembershipJson {
         if (!cluster.version().isEmpty()) {
             clusterNode.add("version", leaf("/0/version", cluster.version()));
         }
-        JsonObject top = new JsonObject();
-        top.add("0", directory("/0", clusterNode));
-        top.add("1", directory("/1", new JsonObject()));
-        JsonObject store = new JsonObject();
-        store.add("Root", directory("/", top));
-        store.addProperty("CurrentIndex", INDEX);
-        store.addProperty("CurrentVersion", VERSION);
-        return store.toString();
+        return directory("/0", clusterNode);
     }
 
     private static JsonObject members(ClusterState cluster) {

@@ -15,6 +15,8 @@ import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.MemberJson;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.kvstore.mvcc.StoreImport;
+import dev.pharos.kvstore.v2store.V2SnapshotReader;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.codec.MembershipCodec;
 import dev.pharos.raft.codec.ProtoWriter;
 import dev.pharos.raft.model.EntryId;
@@ -67,6 +69,7 @@ final class EtcdDatabaseImporter {
     /** Imports a restored backup. Everything is on disk when this method returns. */
     void run(RestoredFromBackup restored) {
         importWith((db, backend) -> {
+            copyV2Tree(db, backend);
             RowBatch batch = backend.newBatch();
             putCluster(db, batch);
             putMembers(restored, batch);
@@ -83,11 +86,26 @@ final class EtcdDatabaseImporter {
         importWith((db, backend) -> {
             requireNotAhead(db, snapshot.at().index());
             CLUSTER_ROWS.forEach((bucket, family) -> copy(db, bucket, backend, family));
+            if (V2Store.isSharedWithEtcd(clusterVersion(db)) && !snapshot.data().isEmpty()) {
+                V2SnapshotReader.read(snapshot.data().array(), backend);
+            } else {
+                copyV2Tree(db, backend);
+            }
             RowBatch batch = backend.newBatch();
             putApplied(snapshot.at(), snapshot.membership(), batch);
             backend.write(batch);
             check.accept(backend);
         });
+    }
+
+    private static String clusterVersion(BoltDatabase db) {
+        return db.get("cluster", CLUSTER_VERSION.getBytes(UTF_8))
+                .map(stored -> new String(stored, UTF_8))
+                .orElse("");
+    }
+
+    private static void copyV2Tree(BoltDatabase db, Backend backend) {
+        copy(db, ColumnFamily.V2.storedName(), backend, ColumnFamily.V2);
     }
 
     /** etcd 3.4 doesn't count entries without changes of keys, so its index may be lower than the snapshot's. */
@@ -132,11 +150,11 @@ final class EtcdDatabaseImporter {
      * negotiate it again.
      */
     private static void putCluster(BoltDatabase db, RowBatch batch) {
-        db.get("cluster", CLUSTER_VERSION.getBytes(UTF_8)).ifPresent(stored -> {
-            String version = new String(stored, UTF_8);
+        String version = clusterVersion(db);
+        if (!version.isEmpty()) {
             String known = isLater(version) ? EtcdVersions.CLUSTER : version;
             batch.put(ColumnFamily.CLUSTER, CLUSTER_VERSION.getBytes(UTF_8), known.getBytes(UTF_8));
-        });
+        }
     }
 
     private static boolean isLater(String version) {

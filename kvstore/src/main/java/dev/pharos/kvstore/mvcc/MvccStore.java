@@ -179,6 +179,11 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         stage.batch().delete(family, key);
     }
 
+    public void stageRangeRemoval(ColumnFamily family, byte[] from, byte[] end) {
+        applyThread.check();
+        stage.batch().deleteRange(family, from, end);
+    }
+
     /**
      * Compacts the store: removes everything that was superseded at or before the revision. Takes effect immediately
      * for transactions, and for readers with the next {@link #publish}. Apply thread only.

@@ -66,7 +66,7 @@ class InstallTest {
     void the_snapshot_message_matches_the_database() {
         log.random(7, 100);
         try (MemberUnderTest leader = leader().apply(log);
-                MemberSnapshot outgoing = MemberSnapshot.of(leader.state.backend())) {
+                MemberSnapshot outgoing = MemberSnapshot.of(leader.state.backend(), Integer.MAX_VALUE)) {
             Snapshot before = outgoing.snapshot();
             log.random(8, 100);
             leader.apply(log);

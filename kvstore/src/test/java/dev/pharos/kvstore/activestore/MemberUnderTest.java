@@ -170,7 +170,7 @@ final class MemberUnderTest implements AutoCloseable {
     }
 
     Snapshot receiveFrom(MemberUnderTest other) {
-        try (MemberSnapshot outgoing = MemberSnapshot.of(other.state.backend())) {
+        try (MemberSnapshot outgoing = MemberSnapshot.of(other.state.backend(), Integer.MAX_VALUE)) {
             ByteArrayOutputStream body = new ByteArrayOutputStream();
             outgoing.writeTo(body);
             assertThat(body.size()).isEqualTo((int) outgoing.sizeBytes());

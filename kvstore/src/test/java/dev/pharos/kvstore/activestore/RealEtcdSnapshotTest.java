@@ -97,7 +97,7 @@ class RealEtcdSnapshotTest {
         EntryLog log = new EntryLog().founded().random(31, 200);
         try (MemberUnderTest leader =
                         MemberUnderTest.start(folder.resolve("leader")).apply(log);
-                MemberSnapshot outgoing = MemberSnapshot.of(leader.state.backend())) {
+                MemberSnapshot outgoing = MemberSnapshot.of(leader.state.backend(), Integer.MAX_VALUE)) {
             try (OutputStream out = Files.newOutputStream(body)) {
                 outgoing.writeTo(out);
             }

@@ -17,6 +17,7 @@ import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.codec.MembershipChangeCodec;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.EntryType;
@@ -30,6 +31,7 @@ import dev.pharos.raft.quorum.MembershipChanger;
 import dev.pharos.raft.statemachine.ProposalResults;
 import dev.pharos.raft.statemachine.StateMachine.ChangeVerdict;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.Request;
 import dev.pharos.wire.proto.etcdserverpb.RequestHeader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** A state machine with a store, to which a test applies entries; each call is one batch. */
 final class MachineUnderTest implements AutoCloseable {
@@ -86,13 +89,15 @@ final class MachineUnderTest implements AutoCloseable {
         leases.restore(stored.leases());
         MvccStore store = MvccStore.open(backend, STORE, leases::attach);
         AppliedStateWriter rows = new AppliedStateWriter(backend, store);
+        V2Store v2 = new V2Store(backend, store, stored.cluster());
         parts = new ReplicatedState(
                 store,
                 leases,
                 rows,
                 new AlarmStore(stored.alarms(), rows),
-                new ClusterStateStore(stored.cluster(), rows),
+                new ClusterStateStore(stored.cluster(), rows, v2::clusterChanged),
                 new AuthStore(stored.auth(), rows),
+                v2,
                 new ResponseHeaderFactory(CLUSTER, MEMBER));
         machine = new KvStateMachine(parts, rows, stored.applied(), new Listeners(commits::add, terms::add));
     }
@@ -135,6 +140,21 @@ final class MachineUnderTest implements AutoCloseable {
     /** Applies an entry that contains something other than a current request. */
     void applyRaw(byte[] data) {
         feed(List.of(entry(data)));
+    }
+
+    /** Applies v2 requests as one batch and returns their results. */
+    List<AppliedResult> applyV2(List<Request.Builder> requests) {
+        long firstId = lastRequest + 1;
+        feed(requests.stream()
+                .map(request -> entry(request.setID(++lastRequest).build().toByteArray()))
+                .toList());
+        return LongStream.rangeClosed(firstId, lastRequest)
+                .mapToObj(answers::get)
+                .toList();
+    }
+
+    Backend backend() {
+        return backend;
     }
 
     /** Applies the first entry of a leader. */

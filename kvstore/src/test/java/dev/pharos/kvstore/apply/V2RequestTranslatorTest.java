@@ -15,7 +15,8 @@ class V2RequestTranslatorTest {
 
     @Test
     void the_cluster_version_is_translated() {
-        InternalRaftRequest request = V2RequestTranslator.translate(put(7, "/0/version", "3.4.0"));
+        InternalRaftRequest request =
+                V2RequestTranslator.translate(put(7, "/0/version", "3.4.0")).orElseThrow();
 
         assertThat(request.getID()).isEqualTo(7);
         assertThat(request.getClusterVersionSet().getVer()).isEqualTo("3.4.0");
@@ -23,8 +24,11 @@ class V2RequestTranslatorTest {
 
     @Test
     void member_attributes_are_translated() {
-        InternalRaftRequest request = V2RequestTranslator.translate(
-                put(7, "/0/members/8e9e05c52164694d/attributes", "{\"name\":\"n\",\"clientURLs\":[\"http://a:1\"]}"));
+        InternalRaftRequest request = V2RequestTranslator.translate(put(
+                        7,
+                        "/0/members/8e9e05c52164694d/attributes",
+                        "{\"name\":\"n\",\"clientURLs\":[\"http://a:1\"]}"))
+                .orElseThrow();
 
         var said = request.getClusterMemberAttrSet();
         assertThat(said.getMemberID()).isEqualTo(0x8e9e05c52164694dL);
@@ -33,21 +37,19 @@ class V2RequestTranslatorTest {
     }
 
     @Test
-    void other_v2_requests_have_no_effect() {
-        InternalRaftRequest nothing = InternalRaftRequest.newBuilder().setID(7).build();
-
+    void other_v2_requests_are_not_translated() {
         assertThat(V2RequestTranslator.translate(put(7, "/1/some/key", "value")))
-                .isEqualTo(nothing);
+                .isEmpty();
         assertThat(V2RequestTranslator.translate(put(7, "/0/members/zz/attributes", "{}")))
-                .isEqualTo(nothing);
+                .isEmpty();
         assertThat(V2RequestTranslator.translate(put(7, "/0/members/1/attributes", "no json")))
-                .isEqualTo(nothing);
+                .isEmpty();
         assertThat(V2RequestTranslator.translate(Request.newBuilder()
                         .setID(7)
                         .setMethod("SYNC")
                         .setTime(1)
                         .build()))
-                .isEqualTo(nothing);
+                .isEmpty();
     }
 
     /** The bytes are those of a member of etcd 3.4, including zero values. */

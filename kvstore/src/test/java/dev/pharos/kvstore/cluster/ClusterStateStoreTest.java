@@ -8,27 +8,30 @@ import org.junit.jupiter.api.Test;
 
 class ClusterStateStoreTest {
     private final List<String> rows = new ArrayList<>();
-    private final ClusterStateStore book = new ClusterStateStore(ClusterState.EMPTY, new ClusterPersistence() {
-        @Override
-        public void save(ClusterMember member) {
-            rows.add("stored " + member.hexId() + " " + member.name());
-        }
+    private final ClusterStateStore book = new ClusterStateStore(
+            ClusterState.EMPTY,
+            new ClusterPersistence() {
+                @Override
+                public void save(ClusterMember member) {
+                    rows.add("stored " + member.hexId() + " " + member.name());
+                }
 
-        @Override
-        public void deleteMember(long id) {
-            rows.add("removed " + Long.toHexString(id));
-        }
+                @Override
+                public void deleteMember(long id) {
+                    rows.add("removed " + Long.toHexString(id));
+                }
 
-        @Override
-        public void saveVersion(String version) {
-            rows.add("version " + version);
-        }
+                @Override
+                public void saveVersion(String version) {
+                    rows.add("version " + version);
+                }
 
-        @Override
-        public void saveDowngrade(DowngradeTarget downgrade) {
-            rows.add("downgrade " + downgrade.target());
-        }
-    });
+                @Override
+                public void saveDowngrade(DowngradeTarget downgrade) {
+                    rows.add("downgrade " + downgrade.target());
+                }
+            },
+            (cluster, v2Writes) -> {});
 
     @Test
     void members_are_listed_by_their_unsigned_ids() {

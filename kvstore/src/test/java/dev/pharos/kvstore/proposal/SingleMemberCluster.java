@@ -19,6 +19,7 @@ import dev.pharos.kvstore.lease.LeaseOptions.Checkpoints;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.MembershipChange.Step;
 import dev.pharos.raft.model.MembershipChange.StepKind;
@@ -60,13 +61,15 @@ final class SingleMemberCluster implements AutoCloseable {
         LeaseStore leases = new LeaseStore(LeaseOptions.of(2, Checkpoints.OFF), System::nanoTime, Runnable::run);
         this.store = MvccStore.open(backend, StoreOptions.defaults(), leases::attach);
         AppliedStateWriter rows = new AppliedStateWriter(backend, store);
+        V2Store v2 = new V2Store(backend, store, stored.cluster());
         ReplicatedState parts = new ReplicatedState(
                 store,
                 leases,
                 rows,
                 new AlarmStore(stored.alarms(), rows),
-                new ClusterStateStore(stored.cluster(), rows),
+                new ClusterStateStore(stored.cluster(), rows, v2::clusterChanged),
                 new AuthStore(stored.auth(), rows),
+                v2,
                 new ResponseHeaderFactory(1, ID));
         KvStateMachine machine =
                 new KvStateMachine(parts, rows, stored.applied(), new Listeners(batch -> {}, term -> {}));

@@ -14,11 +14,15 @@ import java.nio.ByteBuffer;
  * Connects the peer network's snapshot transfer with the store that creates snapshots and the files that receive them.
  */
 public final class SnapshotTransferAdapter {
+    /** For the rest of the message, beside its data. */
+    private static final int HEADER_OVERHEAD_BYTES = 4096;
+
     private SnapshotTransferAdapter() {}
 
-    public static SnapshotTransferPorts ports(ActiveStore store, ReceivedSnapshotFiles received) {
+    public static SnapshotTransferPorts ports(ActiveStore store, ReceivedSnapshotFiles received, int maxHeaderBytes) {
         return new SnapshotTransferPorts(
-                () -> new BackendSnapshot(dev.pharos.kvstore.activestore.MemberSnapshot.of(store.backend())),
+                () -> new BackendSnapshot(dev.pharos.kvstore.activestore.MemberSnapshot.of(
+                        store.backend(), maxHeaderBytes - HEADER_OVERHEAD_BYTES)),
                 snapshot -> new SnapshotFileWriter(received.begin(snapshot.at().index())));
     }
 

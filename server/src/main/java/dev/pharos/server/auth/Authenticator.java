@@ -10,6 +10,7 @@ import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.config.SecurityOptions;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.TokenOptions;
+import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.logging.LogThrottle;
 import dev.pharos.server.logging.ServerLog;
@@ -30,7 +31,9 @@ import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out who a client is: logs users in, and reads the token or the certificate of each call. Thread-safe. */
 public final class Authenticator implements AutoCloseable {
@@ -78,14 +81,28 @@ public final class Authenticator implements AutoCloseable {
     /** Reads the credentials of a call. Calls of the JSON gateway have no TLS session, so only their token counts. */
     public ClientCredentials credentialsOf(Attributes connection, Metadata headers) {
         String token = Objects.requireNonNullElse(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION), "");
-        SSLSession session = trustsCommonNames ? connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION) : null;
         SocketAddress remote = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         String forwarded = remote instanceof InProcessSocketAddress ? headers.get(JsonGateway.CLIENT_ADDRESS) : null;
+        return credentials(
+                token,
+                connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
+                () -> forwarded != null ? forwarded : JsonGateway.addressText(remote));
+    }
+
+    /** Reads the credentials of an HTTP request. Its header {@code Authorization} takes the place of the token. */
+    public ClientCredentials credentialsOf(HttpServerExchange exchange) {
+        return credentials(
+                exchange.head().header("Authorization").orElse(""),
+                exchange.tlsSession().orElse(null),
+                () -> JsonGateway.addressText(exchange.remoteAddress()));
+    }
+
+    private ClientCredentials credentials(String token, @Nullable SSLSession session, Supplier<String> address) {
         return new ClientCredentials(
                 tokens,
                 token.startsWith(BEARER) ? token.substring(BEARER.length()) : token,
-                session == null ? "" : CertificateNames.commonName(session),
-                () -> forwarded != null ? forwarded : JsonGateway.addressText(remote));
+                session == null || !trustsCommonNames ? "" : CertificateNames.commonName(session),
+                address);
     }
 
     /** Whether members learn of tokens from the log, so that one that lags may not know a valid token yet. */
@@ -105,10 +122,7 @@ public final class Authenticator implements AutoCloseable {
         AuthOperations.requireSmall(request);
         String name = request.getName();
         ByteString password = PasswordHashes.truncate(request.getPasswordBytes());
-        int bytes = LOGIN_OVERHEAD_BYTES + 2 * name.length();
-        if (!loginBytes.tryAcquire(bytes)) {
-            throw new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS, "too many logins are in progress");
-        }
+        int bytes = reserveLogin(name);
         return member.reads()
                 .confirm()
                 .thenCompose(
@@ -118,6 +132,30 @@ public final class Authenticator implements AutoCloseable {
                         .setHeader(member.header())
                         .setToken(token)
                         .build());
+    }
+
+    private int reserveLogin(String name) {
+        int bytes = LOGIN_OVERHEAD_BYTES + 2 * name.length();
+        if (!loginBytes.tryAcquire(bytes)) {
+            throw new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS, "too many logins are in progress");
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns whether a password has a hash, with the same cache and the same throttling as a login.
+     *
+     * @param hash empty if there is no such user
+     */
+    public CompletionStage<Boolean> checkPassword(String name, ByteString password, ByteString hash, String address) {
+        var attempt = new PasswordVerifier.Attempt(address, name, PasswordHashes.truncate(password), hash);
+        int bytes = reserveLogin(name);
+        return passwords.verify(attempt).whenComplete((isRight, failure) -> {
+            loginBytes.release(bytes);
+            if (failure == null && !isRight) {
+                logFailure(attempt);
+            }
+        });
     }
 
     private CompletionStage<String> logIn(PasswordVerifier.Attempt attempt) {
@@ -151,6 +189,11 @@ public final class Authenticator implements AutoCloseable {
     }
 
     private RequestRejectedException failed(PasswordVerifier.Attempt attempt) {
+        logFailure(attempt);
+        return new RequestRejectedException(EtcdError.AUTH_FAILED);
+    }
+
+    private void logFailure(PasswordVerifier.Attempt attempt) {
         long count = failureLog.eventsToLog();
         if (count > 0) {
             log.warn("invalid authentication was requested")
@@ -159,7 +202,6 @@ public final class Authenticator implements AutoCloseable {
                     .with("attempts", count)
                     .write();
         }
-        return new RequestRejectedException(EtcdError.AUTH_FAILED);
     }
 
     /** Hashes a new password, and returns the hash in Base64, as log entries contain it. */
@@ -169,7 +211,12 @@ public final class Authenticator implements AutoCloseable {
                     .withDescription("bcrypt: password length exceeds 72 bytes")
                     .asRuntimeException();
         }
-        return passwords.hash(password).thenApply(hash -> Base64.getEncoder().encodeToString(hash.toByteArray()));
+        return bcrypt(password).thenApply(hash -> Base64.getEncoder().encodeToString(hash.toByteArray()));
+    }
+
+    /** Hashes as much of a new password as bcrypt takes. */
+    public CompletionStage<ByteString> bcrypt(ByteString password) {
+        return passwords.hash(password);
     }
 
     /** Learns of the logins on all members. Called on the apply thread. */

@@ -24,7 +24,7 @@ record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
         }
     }
 
-    private static final Replacement NO_V2 = Replacement.none("Pharos has no v2 API");
+    private static final Replacement NO_V2 = Replacement.none("only --enable-v2 controls the v2 API");
     private static final Replacement NO_PROXY = Replacement.none("Pharos has no v2 proxy");
     private static final Replacement OBSOLETE = Replacement.none("it is obsolete");
 
@@ -69,7 +69,6 @@ record DeprecatedFlag(String name, FlagType flagType, Replacement replacement) {
                         "discovery-proxy",
                         FlagType.TEXT,
                         Replacement.none("the v2 discovery service no longer exists")),
-                new DeprecatedFlag("enable-v2", FlagType.BOOL, NO_V2),
                 new DeprecatedFlag("experimental-enable-v2v3", FlagType.TEXT, NO_V2),
                 new DeprecatedFlag("v2-deprecation", FlagType.TEXT, NO_V2),
                 new DeprecatedFlag(

@@ -8,10 +8,15 @@ import java.util.List;
  * @param corsOrigins origins from which browsers may call; {@code *} allows all
  * @param hostWhitelist host names that plaintext requests may use; {@code *} allows all
  * @param jsonGateway whether to serve the JSON gateway under {@code /v3/}
+ * @param v2Api whether to serve etcd's v2 API under {@code /v2/}
  * @param metrics which metrics to record: the flag {@code --metrics}
  */
 public record HttpOptions(
-        List<String> corsOrigins, List<String> hostWhitelist, boolean jsonGateway, MetricsDetail metrics) {
+        List<String> corsOrigins,
+        List<String> hostWhitelist,
+        boolean jsonGateway,
+        boolean v2Api,
+        MetricsDetail metrics) {
     /** The level of detail of the metrics. */
     public enum MetricsDetail {
         BASIC,

@@ -167,6 +167,7 @@ final class ServerOptionsFactory {
                 origins,
                 values.names("host-whitelist"),
                 values.isTrue("enable-grpc-gateway"),
+                values.isTrue("enable-v2"),
                 values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC);
     }
 

@@ -8,6 +8,7 @@ import dev.pharos.server.config.ServiceOptions.SocketOptions;
 import dev.pharos.server.http.HttpAccessPolicy;
 import dev.pharos.server.http.HttpRouter;
 import dev.pharos.server.http.HttpRouter.Monitoring;
+import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.http.gateway.ResponseMemoryLimiter;
 import dev.pharos.server.listen.ConnectionLimit;
@@ -67,9 +68,12 @@ public final class ClientEndpoints {
         this.budget = componentOptions.clientBudget(new RejectedConnectionLog(log, "clients"));
     }
 
-    /** The HTTP content for clients: health checks and metrics, and the memory limit for JSON responses. */
+    /** The HTTP content for clients: health checks and metrics, the memory limit for JSON responses, the v2 API. */
     public record HttpServices(
-            Monitoring monitoring, ResponseMemoryLimiter jsonMemory, Predicate<SSLSession> namesUser) {}
+            Monitoring monitoring,
+            ResponseMemoryLimiter jsonMemory,
+            Predicate<SSLSession> namesUser,
+            RequestHandler v2) {}
 
     /**
      * Opens all listeners, or none if one fails.
@@ -111,7 +115,8 @@ public final class ClientEndpoints {
                         options.service().limits().maxTxnOps(),
                         services.jsonMemory()))
                 : Optional.empty();
-        HttpRouter router = HttpRouter.forClients(monitoring, gateway, access);
+        HttpRouter withoutV2 = HttpRouter.forClients(monitoring, gateway, access);
+        HttpRouter router = http.v2Api() ? withoutV2.withV2(services.v2()) : withoutV2;
         List<ServerUrl> clients = options.member().urls().listenClient();
         List<ServerUrl> httpOnly = options.member().urls().listenClientHttp();
         List<ServerUrl> metrics = options.member().urls().listenMetrics();

@@ -59,6 +59,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private static final long JSON_MEMORY_FACTOR = 3;
 
     private final KvOperations kv;
+    private final ClusterOperations cluster;
     private final SnapshotStreamer snapshots;
     private final RequestHandler peerApi;
     private final LeaseService leases;
@@ -97,7 +98,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
         this.leases = new LeaseService(leases);
         this.hub = hub;
-        ClusterOperations cluster = new ClusterOperations(
+        this.cluster = new ClusterOperations(
                 member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member);
         long clusterId = member.applied().headerFactory().clusterId();
@@ -156,6 +157,10 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     public KvOperations kv() {
         return kv;
+    }
+
+    public ClusterOperations cluster() {
+        return cluster;
     }
 
     public List<ServerServiceDefinition> definitions() {

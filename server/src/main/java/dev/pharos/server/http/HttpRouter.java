@@ -19,23 +19,29 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Routes HTTP/1.1 requests to the pages for monitoring and to the JSON gateway. Each kind of listener has its own
- * router. Immutable.
+ * Routes HTTP/1.1 requests to the pages for monitoring, the JSON gateway and the v2 API. Each kind of listener has
+ * its own router. Immutable.
  */
 public final class HttpRouter implements RequestHandler {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final String VARS_TYPE = "application/json; charset=utf-8";
     private static final String COMMON_NAME_IGNORED =
             "CommonName of client sending a request against gateway will be ignored and not used as expected";
+    private static final String V2 = "/v2/";
     private static final String GATEWAY = "/v3/";
     private static final String BETA_GATEWAY = "/v3beta/";
 
     private final Map<String, RequestHandler> pages;
     private final Optional<JsonGateway> gateway;
+    private final Optional<RequestHandler> v2;
     private final Optional<HttpAccessPolicy> access;
 
     private HttpRouter(
-            Map<String, RequestHandler> pages, Optional<JsonGateway> gateway, Optional<HttpAccessPolicy> access) {
+            Map<String, RequestHandler> pages,
+            Optional<JsonGateway> gateway,
+            Optional<RequestHandler> v2,
+            Optional<HttpAccessPolicy> access) {
+        this.v2 = v2;
         this.pages = Map.copyOf(pages);
         this.gateway = gateway;
         this.access = access;
@@ -54,12 +60,17 @@ public final class HttpRouter implements RequestHandler {
         Map<String, RequestHandler> pages = monitoringPages(monitoring);
         pages.put("/version", new VersionPage(monitoring.member()));
         pages.put("/debug/vars", new BackgroundPageHandler(VARS_TYPE, DebugVars::write, monitoring.executor()));
-        return new HttpRouter(pages, gateway, Optional.of(access));
+        return new HttpRouter(pages, gateway, Optional.empty(), Optional.of(access));
     }
 
     /** Creates the router for metrics URLs, which serve only monitoring pages, without access checks. */
     public static HttpRouter forMonitoring(Monitoring monitoring) {
-        return new HttpRouter(monitoringPages(monitoring), Optional.empty(), Optional.empty());
+        return new HttpRouter(monitoringPages(monitoring), Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** Returns a router that also passes the requests under {@code /v2/} to a handler. */
+    public HttpRouter withV2(RequestHandler handler) {
+        return new HttpRouter(pages, gateway, Optional.of(handler), access);
     }
 
     private static Map<String, RequestHandler> monitoringPages(Monitoring monitoring) {
@@ -105,7 +116,7 @@ public final class HttpRouter implements RequestHandler {
             }
             return gateway.get().begin(exchange, GATEWAY + path.substring(path.indexOf('/', 1) + 1));
         }
-        RequestHandler page = pages.get(path);
+        RequestHandler page = path.startsWith(V2) ? v2.orElse(null) : pages.get(path);
         if (page != null) {
             return page.handle(exchange);
         }

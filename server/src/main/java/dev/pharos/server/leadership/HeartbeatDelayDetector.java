@@ -4,6 +4,8 @@ import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Heartbeat;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.transport.Transport;
+import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.metrics.ServerMetrics;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +38,19 @@ public final class HeartbeatDelayDetector implements Transport {
         this.timeoutNanos = heartbeatInterval.toNanos() * MAX_INTERVALS;
         this.nanoClock = nanoClock;
         this.listener = listener;
+    }
+
+    /** Returns a detector that logs and counts late heartbeats. */
+    public static Transport reporting(Transport network, Duration interval, ServerMetrics metrics, ServerLog log) {
+        return new HeartbeatDelayDetector(network, interval, System::nanoTime, (to, exceeded) -> {
+            metrics.raft().heartbeatSendFailures.increment();
+            log.warn("leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow"
+                            + " disk")
+                    .with("to", Long.toHexString(to))
+                    .with("heartbeat-interval", interval)
+                    .with("exceeded-duration", exceeded)
+                    .write();
+        });
     }
 
     @Override

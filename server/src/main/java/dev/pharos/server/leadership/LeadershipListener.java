@@ -13,6 +13,7 @@ import dev.pharos.server.bootstrap.LostEntriesException;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.ServerMetrics;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     private final ServerMetrics metrics;
     private final ServerLog log;
     private final Consumer<Throwable> onFailure;
+    private volatile Instant leaderSince = Instant.now();
     private long leader;
     private long leadingTerm;
     private long appliedTerm;
@@ -106,6 +108,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         }
         if (taken.leader() != 0 && taken.leader() != leader) {
             metrics.raft().leaderChangesSeen.increment();
+            leaderSince = Instant.now();
         }
         leader = taken.leader();
         log.info("raft role changed")
@@ -113,6 +116,11 @@ public final class LeadershipListener implements RaftObserver, TermListener {
                 .with("term", taken.term())
                 .with("leader", Long.toHexString(taken.leader()))
                 .write();
+    }
+
+    /** When this member has learned of the current leader. Thread-safe. */
+    public Instant leaderSince() {
+        return leaderSince;
     }
 
     @Override

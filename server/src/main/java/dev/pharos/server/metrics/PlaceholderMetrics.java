@@ -1,20 +1,16 @@
 package dev.pharos.server.metrics;
 
-import dev.pharos.server.metrics.instrument.Counter;
-import dev.pharos.server.metrics.instrument.LabelledMetric;
 import dev.pharos.server.metrics.instrument.MetricRegistry;
 import java.util.List;
 
 /**
- * Registers etcd's metrics for features that this server doesn't have: the commit phases of etcd's storage engine, the
- * v2 store and the gRPC proxy. They exist for dashboards and alerts, and stay empty.
+ * Registers etcd's metrics for features that this server doesn't have: the commit phases of etcd's storage engine,
+ * and the gRPC proxy. They exist for dashboards and alerts, and stay empty.
  */
 final class PlaceholderMetrics {
     private static final String UNUSED = "Always empty: this server doesn't have this feature.";
 
     private static final List<String> COMMIT_PHASES = List.of("rebalance", "spill", "write");
-    private static final List<String> STORE_READS = List.of("get", "getRecursive");
-    private static final List<String> STORE_WRITES = List.of("create", "set", "delete");
 
     private PlaceholderMetrics() {}
 
@@ -24,23 +20,10 @@ final class PlaceholderMetrics {
                     "etcd_debugging_disk_backend_commit_" + phase + "_duration_seconds", UNUSED, StandardBuckets.DISK);
         }
         registry.histogram("etcd_debugging_snap_save_marshalling_duration_seconds", UNUSED, StandardBuckets.DISK);
-        actions(registry, "reads", STORE_READS);
-        actions(registry, "reads_failed", STORE_READS);
-        actions(registry, "writes", STORE_WRITES);
-        actions(registry, "writes_failed", STORE_WRITES);
-        registry.counter("etcd_debugging_store_expires_total", UNUSED);
-        registry.counter("etcd_debugging_store_watch_requests_total", UNUSED);
-        registry.gauge("etcd_debugging_store_watchers", UNUSED);
         registry.gauge("etcd_grpc_proxy_cache_hits_total", UNUSED);
         registry.gauge("etcd_grpc_proxy_cache_keys_total", UNUSED);
         registry.gauge("etcd_grpc_proxy_cache_misses_total", UNUSED);
         registry.counter("etcd_grpc_proxy_events_coalescing_total", UNUSED);
         registry.gauge("etcd_grpc_proxy_watchers_coalescing_total", UNUSED);
-    }
-
-    private static void actions(MetricRegistry registry, String kind, List<String> actions) {
-        LabelledMetric<Counter> counters =
-                registry.counters("etcd_debugging_store_" + kind + "_total", UNUSED, "action");
-        actions.forEach(counters::with);
     }
 }

@@ -27,6 +27,7 @@ public final class ServerMetrics {
     private final ConnectionMetrics connections = new ConnectionMetrics(registry);
     private final SecurityMetrics security = new SecurityMetrics(registry);
     private final HealthMetrics health = new HealthMetrics(registry);
+    private final V2Metrics v2 = new V2Metrics(registry);
     private final GrpcMetrics grpc;
     private final Gauge scrapesInFlight;
     private final Counter scrapesSucceeded;
@@ -85,6 +86,10 @@ public final class ServerMetrics {
 
     public ConnectionMetrics connections() {
         return connections;
+    }
+
+    public V2Metrics v2() {
+        return v2;
     }
 
     public HealthMetrics health() {

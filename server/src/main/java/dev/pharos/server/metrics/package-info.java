@@ -5,7 +5,7 @@
  *
  * <p>Groups expose their instruments as final fields, because an accessor for each would double the code. Counters and
  * histograms are updated where the event happens; gauges are set, or read from a source that the server provides at
- * startup. Metrics of features that Pharos doesn't have (etcd's v2 store, the phases of its storage engine) stay 0.
+ * startup. Metrics of features that Pharos doesn't have (the phases of etcd's storage engine, its proxy) stay 0.
  *
  * <p><b>Where it stands.</b> Near the bottom: components receive their group and update it. Each server has its own
  * {@code ServerMetrics}; nothing is global.

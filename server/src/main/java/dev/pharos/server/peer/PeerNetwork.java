@@ -111,6 +111,11 @@ public final class PeerNetwork implements Transport, AutoCloseable {
         return registry.member(member).map(PeerConnections::activeSince).orElseGet(OptionalLong::empty);
     }
 
+    /** Whether a member is known not to apply the writes of the v2 API. It tells that when it connects. */
+    public boolean lacksV2(long member) {
+        return registry.member(member).filter(PeerConnections::lacksV2).isPresent();
+    }
+
     @Override
     public void send(RaftMessage message) {
         if (message instanceof InstallSnapshot) {

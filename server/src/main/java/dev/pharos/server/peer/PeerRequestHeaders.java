@@ -1,5 +1,6 @@
 package dev.pharos.server.peer;
 
+import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.server.http.exchange.RequestHead;
 import dev.pharos.server.peer.connection.LocalMember;
 import java.util.Arrays;
@@ -42,6 +43,15 @@ final class PeerRequestHeaders {
     private static Optional<MemberVersion> version(RequestHead head, String header) {
         return MemberVersion.parse(
                 head.header(header).filter(text -> !text.isEmpty()).orElse(DEFAULT_VERSION));
+    }
+
+    /** Whether the sender can't apply the writes of the v2 API. */
+    static boolean lacksV2(RequestHead head) {
+        MemberVersion first = MemberVersion.parse(EtcdVersions.FIRST_WITHOUT_V2).orElseThrow();
+        return head.header(LocalMember.APPLIES_V2).isEmpty()
+                && version(head, LocalMember.VERSION)
+                        .filter(theirs -> theirs.compareTo(first) >= 0)
+                        .isPresent();
     }
 
     static Optional<Long> sender(RequestHead head) {

@@ -104,6 +104,7 @@ final class RaftRequestRouter implements RequestHandler {
         if (!addressee.equals(Long.toHexString(context.self().id()))) {
             return reject(exchange, CompleteHttpResponse.error(412, "to field mismatch"));
         }
+        peer.get().setLacksV2(PeerRequestHeaders.lacksV2(exchange.head()));
         // Accept the stream first, so that it exists when the peer sees the response.
         ExchangeListener stream = peer.get().accept(type, exchange);
         exchange.startResponse(200, Map.of());

@@ -28,7 +28,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
     private final SnapshotReceiver receiver;
     private final PeerListener listener;
     private final long startNanos = System.nanoTime();
-    private final SnapshotHeaderCodec header = new SnapshotHeaderCodec();
+    private final SnapshotHeaderCodec header;
     private final SerialExecutor writer;
     private final AtomicLong queuedBytes = new AtomicLong();
     private @Nullable InstallSnapshot message;
@@ -49,6 +49,8 @@ final class SnapshotReceiveRequest implements ExchangeListener {
     SnapshotReceiveRequest(HttpServerExchange exchange, SnapshotReceiver receiver) {
         this.exchange = exchange;
         this.receiver = receiver;
+        this.header =
+                new SnapshotHeaderCodec(receiver.context().options().limits().maxSnapshotHeaderBytes());
         this.listener = receiver.context().listener();
         this.writer = new SerialExecutor(receiver.writerThreads());
     }
@@ -88,6 +90,7 @@ final class SnapshotReceiveRequest implements ExchangeListener {
             reject(CompleteHttpResponse.error(503, "too many snapshots are arriving"), "too many are arriving");
         } else {
             message = snapshot;
+            exchange.setBufferedBytes(snapshot.snapshot().data().size());
             reportedSender = receiver.registry().reportedId(snapshot.from());
             listener.snapshotReceiving(reportedSender);
             writer.execute(() -> open(snapshot));

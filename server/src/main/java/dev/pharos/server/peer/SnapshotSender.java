@@ -112,7 +112,7 @@ final class SnapshotSender {
         private long upload(PeerUrl url) throws IOException {
             try (OutgoingSnapshot snapshot = source.open();
                     SnapshotUploadStream upload = SnapshotUploadStream.open(context, url)) {
-                ByteBuf header = Unpooled.buffer();
+                ByteBuf header = Unpooled.directBuffer();
                 SnapshotHeaderCodec.write(new InstallSnapshot(message.envelope(), snapshot.snapshot()), header);
                 upload.writeHeader(header);
                 long headerBytes = upload.bytes();

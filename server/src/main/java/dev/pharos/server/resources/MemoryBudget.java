@@ -70,6 +70,11 @@ public record MemoryBudget(long heapBytes) {
         return Math.max(16 * MIB, heapBytes / 3);
     }
 
+    /** Responses of the v2 API that clients haven't read yet. */
+    public long v2ResponseBytes() {
+        return Math.max(16 * MIB, heapBytes / 8);
+    }
+
     /** Keys and ranges that are being watched. */
     long watchedKeyBytes() {
         return Math.max(8 * MIB, heapBytes / 8);

@@ -9,17 +9,28 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
+import dev.pharos.kvstore.v2store.V2Event.Action;
+import dev.pharos.kvstore.v2store.V2Listing.Scope;
+import dev.pharos.kvstore.v2store.V2Statistics;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.server.config.FeatureGate;
+import dev.pharos.server.config.SecurityOptions;
+import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.logging.AuditLog;
+import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.RequestMetrics.Times;
 import dev.pharos.server.metrics.ServerInfoMetrics.Alarm;
 import dev.pharos.server.metrics.ServerMetrics;
+import dev.pharos.server.metrics.V2Metrics;
 import dev.pharos.wire.value.KeyRange;
+import java.io.IOException;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +48,26 @@ public final class MetricsBindings {
         bindRaft(metrics, member);
         bindStore(metrics, member::store);
         bindServerInfo(metrics, member, options);
+        bindV2(metrics.v2(), () -> member.applied().v2().statistics());
+    }
+
+    private static void bindV2(V2Metrics metrics, Supplier<V2Statistics> statistics) {
+        Map.of("get", Scope.CHILDREN, "getRecursive", Scope.DESCENDANTS).forEach((label, scope) -> {
+            metrics.reads.with(label).setSource(() -> statistics.get().reads().successes(scope));
+            metrics.readsFailed
+                    .with(label)
+                    .setSource(() -> statistics.get().reads().failures(scope));
+        });
+        for (Action action : EnumSet.complementOf(EnumSet.of(Action.EXPIRE))) {
+            metrics.writes
+                    .with(action.label())
+                    .setSource(() -> statistics.get().writes().successes(action));
+            metrics.writesFailed
+                    .with(action.label())
+                    .setSource(() -> statistics.get().writes().failures(action));
+        }
+        metrics.expires.setSource(() -> statistics.get().writes().successes(Action.EXPIRE));
+        metrics.watchRequests.setSource(() -> statistics.get().watchRequests());
     }
 
     public static WatchMetricsListener watchListener(ServerMetrics metrics) {
@@ -54,6 +85,25 @@ public final class MetricsBindings {
                 metrics.watches().pendingEvents.set(now.pendingEvents());
             }
         };
+    }
+
+    public static LinearizableReads.ReadCallbacks readCallbacks(ServerMetrics metrics) {
+        return new LinearizableReads.ReadCallbacks(
+                metrics.raft().readIndexesFailed::increment, metrics.raft().slowReadIndexes::increment);
+    }
+
+    /** Opens the audit log, with a metric for its lost records. */
+    public static AuditLog openAuditLog(SecurityOptions.AuditOptions audit, ServerMetrics metrics, ServerLog log) {
+        try {
+            return new AuditLog(
+                    audit.file(),
+                    audit.rotation(),
+                    metrics.security().lostAuditRecords.with(audit.file().toString())::add,
+                    log);
+        } catch (IOException failure) {
+            throw new SecuritySetupException(
+                    "--audit-log", "create its directory and allow writing: " + failure, failure);
+        }
     }
 
     /** Records the duration of proposals by kind. */

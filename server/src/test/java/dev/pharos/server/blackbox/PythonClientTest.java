@@ -9,22 +9,24 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the server with Debian's Python client, the package {@code python3-etcd3}. */
+/** Tests the server with Debian's Python clients: {@code python3-etcd3}, and {@code python3-etcd} for v2. */
 final class PythonClientTest {
     private static final Path PYTHON = Path.of("/usr/bin/python3");
 
-    @Test
-    void the_python_client_finds_everything_as_it_expects(@TempDir Path folder)
+    @ParameterizedTest
+    @CsvSource({"etcd3, client.py", "etcd, v2_client.py"})
+    void the_python_client_finds_everything_as_it_expects(String module, String name, @TempDir Path folder)
             throws IOException, InterruptedException {
         assumeTrue(Files.isExecutable(PYTHON), "skipped: " + PYTHON + " is not installed");
         assumeTrue(
-                Program.run(folder, PYTHON.toString(), "-c", "import etcd3").exit() == 0,
-                "skipped: python3-etcd3 is not installed");
-        Path script = folder.resolve("client.py");
-        try (InputStream source = getClass().getResourceAsStream("/blackbox/client.py")) {
+                Program.run(folder, PYTHON.toString(), "-c", "import " + module).exit() == 0,
+                "skipped: python3-" + module + " is not installed");
+        Path script = folder.resolve(name);
+        try (InputStream source = getClass().getResourceAsStream("/blackbox/" + name)) {
             Files.copy(Objects.requireNonNull(source), script);
         }
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"))) {

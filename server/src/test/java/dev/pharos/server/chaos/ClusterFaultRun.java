@@ -36,6 +36,7 @@ final class ClusterFaultRun implements AutoCloseable {
             new WriteRecords(), new LeaseRecords(), new CompactionRecords(), new PeerUrlRecords("nowhere"));
     private final ServerHistory history = new ServerHistory();
     private final WatchRecordings recordings = new WatchRecordings();
+    private final List<V2Workload> v2Workloads = new ArrayList<>();
     private final List<String> story = new ArrayList<>();
     private final long startedNanos = System.nanoTime();
 
@@ -97,12 +98,15 @@ final class ClusterFaultRun implements AutoCloseable {
                             new SerializableReader(member, ConcurrentClients.hotKeys(plan.number()), clients.counter()))
                     .toList();
             near.forEach(clients::join);
+            V2Workload v2 = new V2Workload(cluster::ports, plan.number(), clients.counter());
+            v2.clients(random).forEach(clients::join);
             clients.counter().await(WARM_OPERATIONS);
             injectFaults(plan);
             awaitService(plan.number());
             clients.counter().await(clients.counter().done() + WARM_OPERATIONS);
             clients.stop();
             examine(plan, clients, near);
+            examineV2(plan, v2);
         } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(
                     failure.getMessage() + "\nseed " + seed + ", " + plan + "; logs and data in " + folder + "\n"
@@ -228,6 +232,12 @@ final class ClusterFaultRun implements AutoCloseable {
                 "serializable reads",
                 near.stream().mapToLong(SerializableReader::reads).sum());
         expectNone(broken, plan);
+    }
+
+    private void examineV2(FaultSchedule.Round plan, V2Workload v2) {
+        v2Workloads.add(v2);
+        statistics.add("acknowledged v2 changes checked", v2.acknowledged());
+        expectNone(V2Workload.judge(v2Workloads, cluster.ports()), plan);
     }
 
     private void expectNone(List<String> broken, FaultSchedule.Round plan) {

@@ -106,6 +106,24 @@ enum HttpAttack implements Attack {
         }
     })),
 
+    /** Forms of the v2 API that are never complete. */
+    UNFINISHED_V2_FORMS(target -> target.clients(100, socket -> {
+        say(socket, v2Put("k", 4_194_304));
+        fill(socket, 4_000_000);
+    })),
+
+    /** Listings, values and events of the v2 API that are large and never read. */
+    UNREAD_V2_RESPONSES(target -> target.clients(1, writer -> {
+        target.clients(100, socket -> say(socket, v2Get("large?wait=true&stream=true&recursive=true")));
+        String form = "value=" + "v".repeat(1_000_000);
+        for (int key = 0; key < 8; key++) {
+            say(writer, v2Put("large/" + key + "?noValueOnSuccess=true", form.length()) + form);
+            SocketIo.readHead(writer);
+        }
+        target.clients(100, socket -> say(socket, v2Get("large")));
+        target.clients(200, socket -> say(socket, v2Get("large/0").repeat(8)));
+    })),
+
     /** Requests that arrive one byte at a time, with pauses. */
     SLOW_HEADS(target -> target.clients(600, socket -> {
         for (String next = "GET /"; !target.isOver(); next = "x") {
@@ -148,5 +166,14 @@ enum HttpAttack implements Attack {
                         "Sec-WebSocket-Version: 13",
                         "\r\n"));
         SocketIo.readHead(socket);
+    }
+
+    private static String v2Get(String key) {
+        return "GET /v2/keys/" + key + " HTTP/1.1\r\nHost: x\r\n\r\n";
+    }
+
+    private static String v2Put(String key, int length) {
+        return "PUT /v2/keys/" + key + " HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-www-form-urlencoded\r\n"
+                + "Content-Length: " + length + "\r\n\r\n";
     }
 }

@@ -38,6 +38,13 @@ enum PeerAttack implements Attack {
         fill(socket, 3_900_000);
     })),
 
+    /** The same with nearly the greatest length that the v2 keys of an etcd may have. */
+    UNFINISHED_LONGEST_SNAPSHOT_HEADS(target -> target.peers(30, socket -> {
+        post(socket, "/raft/snapshot", "2", 26_000_000);
+        say(socket, new WireBytes().number(25_000_000, 8));
+        fill(socket, 24_900_000);
+    })),
+
     /** Lease requests that are never complete. */
     UNFINISHED_QUESTIONS(target -> target.peers(600, socket -> {
         post(socket, "/leases", "2", 65_000);

@@ -36,6 +36,18 @@ final class FuzzClient {
             .lines()
             .map(line -> line.split(" *\\| *", -1))
             .toList();
+    private static final List<String> V2_REQUESTS = List.of(
+            "PUT /keys/app/a/b?prevExist=false value=%41+b&ttl=1",
+            "PUT /keys/app/a dir=true&ttl=2&refresh=true&prevIndex=7",
+            "POST /keys/app/queue value=1&ttl=1",
+            "DELETE /keys/app/a?recursive=true ",
+            "GET /keys/app?recursive=true&quorum=true ",
+            "GET /keys/app/../secret?wait=true&waitIndex=1 ",
+            "GET /keys/?recursive=true ",
+            "GET /stats/self ",
+            "POST /members {\"peerURLs\":[\"http://127.0.0.1:1\"]}",
+            "PUT /auth/users/root {\"user\":\"root\",\"password\":\"p\"}");
+
     private static final List<String> PEER_REQUESTS = List.of(
             "POST /raft",
             "POST /raft/snapshot",
@@ -88,6 +100,14 @@ final class FuzzClient {
         byte[] body = JsonFormat.printer().print(request(row)).getBytes(ISO_8859_1);
         return sendHttp(
                 server.ports().client(), token.isEmpty() ? head : head + "Authorization: " + token + "\r\n", body);
+    }
+
+    Reply sendToV2Api() throws IOException {
+        String[] row = mutator.any(V2_REQUESTS).split(" ", 3);
+        String head =
+                row[0] + " /v2" + row[1] + " HTTP/1.1\r\nAuthorization: " + token() + "\r\nContent-Type: application/"
+                        + (row[2].startsWith("{") ? "json" : "x-www-form-urlencoded") + "\r\n";
+        return sendHttp(server.ports().client(), head, mutator.mutateSometimes(row[2].getBytes(ISO_8859_1)));
     }
 
     /** The sender has a trusted certificate and knows the IDs, but is no member. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.v2.V2Client;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.net.Socket;
@@ -54,7 +55,16 @@ class FuzzTest {
                 Connection fuzzed = server.connect();
                 Connection fresh = server.connect()) {
             UserClient root = UserClient.anonymous(fuzzed).enableAuth();
-            root.addUser("p", "permType: READWRITE key: 'app/' range_end: 'app0'");
+            root.addUser(
+                    "p",
+                    "permType: READWRITE key: 'app/' range_end: 'app0'",
+                    "permType: READWRITE key: '/app/' range_end: '/app0'");
+            new V2Client(
+                            server.httpClient(),
+                            "https://127.0.0.1:" + server.ports().client(),
+                            root.token())
+                    .put("/keys/secret", "value=" + SECRET)
+                    .ok();
             root.call("LeaseGrant", "ID: 2 TTL: 1000000");
             root.call("Put", "key: 'secret' lease: 2 value: '" + SECRET + "'");
             RangeResponse before = (RangeResponse) root.call("Range", "key: 'secret'");
@@ -89,6 +99,7 @@ class FuzzTest {
         check("frames", client.sendFrames());
         for (int i = 0; i < 3; i++) {
             check("gateway", client.sendToGateway());
+            check("v2", client.sendToV2Api());
             check("peer", client.sendToPeerPort());
             check("handshake", client.sendHandshake());
         }

@@ -10,6 +10,7 @@ import dev.pharos.server.chaos.TestServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,10 @@ final class SecuredServer implements AutoCloseable {
 
     Connection connect() {
         return pki.connect("127.0.0.1:" + ports().client(), null);
+    }
+
+    HttpClient httpClient() {
+        return HttpClient.newBuilder().sslContext(tls).build();
     }
 
     Socket openTcp(int port) throws IOException {

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -22,6 +23,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -77,6 +80,16 @@ public final class HttpServerExchange {
         return head;
     }
 
+    /** The path and the query as they were sent, with one character for each byte. */
+    public String target() {
+        return RequestHead.withoutOrigin(request.uri());
+    }
+
+    /** Whether a response can still be sent. */
+    public boolean isConnected() {
+        return ctx.channel().isActive();
+    }
+
     public SocketAddress remoteAddress() {
         return ctx.channel().remoteAddress();
     }
@@ -90,6 +103,11 @@ public final class HttpServerExchange {
     /** The event loop of the connection. */
     public Executor executor() {
         return ctx.executor();
+    }
+
+    /** Runs a task on the event loop later. */
+    public Future<?> schedule(Runnable task, Duration delay) {
+        return ctx.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Adds a header to the response, whatever it will be. */
@@ -160,6 +178,20 @@ public final class HttpServerExchange {
             piece.release();
         } else {
             ctx.writeAndFlush(new DefaultHttpContent(piece));
+        }
+    }
+
+    /**
+     * Writes a part of the response and takes ownership of the buffer.
+     *
+     * @param onSent runs when the part is sent or dropped
+     */
+    public void write(ByteBuf piece, Runnable onSent) {
+        if (ended) {
+            piece.release();
+            onSent.run();
+        } else {
+            ctx.writeAndFlush(new DefaultHttpContent(piece)).addListener(written -> onSent.run());
         }
     }
 

@@ -34,7 +34,7 @@ public record RequestHead(String method, String host, String path, QueryParamete
     }
 
     /** Requests in the form for proxies contain the whole URL. */
-    private static String withoutOrigin(String uri) {
+    static String withoutOrigin(String uri) {
         int scheme = uri.startsWith("/") ? -1 : uri.indexOf("://");
         if (scheme < 0) {
             return uri;
@@ -57,6 +57,13 @@ public record RequestHead(String method, String host, String path, QueryParamete
             }
         }
         return result;
+    }
+
+    /** The content type in lower case and without parameters; empty if there is none. */
+    public String mediaType() {
+        String type = header("Content-Type").orElse("");
+        int semicolon = type.indexOf(';');
+        return (semicolon < 0 ? type : type.substring(0, semicolon)).strip().toLowerCase(Locale.ROOT);
     }
 
     public boolean isGet() {

@@ -29,6 +29,11 @@ public final class MetricRegistry {
         return labelled(new Heading(name, help, Type.COUNTER), new LabelledMetric<>(Counter::new, labels));
     }
 
+    /** Registers counters that something else keeps. Give each child its source. */
+    public LabelledMetric<Gauge> sourcedCounters(String name, String help, String... labels) {
+        return labelled(new Heading(name, help, Type.COUNTER), new LabelledMetric<>(Gauge::new, labels));
+    }
+
     public Gauge gauge(String name, String help) {
         return single(new Heading(name, help, Type.GAUGE), new Gauge());
     }

@@ -50,12 +50,17 @@ final class FrameBuffer {
 
     /** Reads the field as the length of what follows. */
     int readLength(long max) {
+        return readLength(
+                max,
+                "If it is a request of a member with a larger --max-request-bytes, start all members with the same");
+    }
+
+    /** @param advice what to do if the length is above the maximum */
+    int readLength(long max, String advice) {
         long length = readLong();
         if (length < 0 || length > max) {
-            throw new MalformedRecordException(
-                    "a frame claims " + Long.toUnsignedString(length) + " bytes, at most " + max
-                            + " are allowed here. If it is a request of a member with a larger"
-                            + " --max-request-bytes, start all members with the same");
+            throw new MalformedRecordException("a frame claims " + Long.toUnsignedString(length) + " bytes, at most "
+                    + max + " are allowed here. " + advice);
         }
         return (int) length;
     }

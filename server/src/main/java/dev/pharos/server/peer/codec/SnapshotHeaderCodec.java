@@ -11,14 +11,17 @@ import java.util.Optional;
  * request.
  */
 public final class SnapshotHeaderCodec {
-    /** Members of etcd 3.5 and earlier include their v2 store, which lists the members. */
-    private static final long MAX_BYTES = 4L << 20;
+    private static final String ADVICE =
+            "Members of etcd 3.4 and 3.5 send their v2 keys here; PHAROS_HEAP=1g allows as much as etcd does";
+
+    private final int maxBytes;
 
     private final FrameBuffer buffer = new FrameBuffer();
     private boolean inMessage;
     private boolean complete;
 
-    public SnapshotHeaderCodec() {
+    public SnapshotHeaderCodec(int maxBytes) {
+        this.maxBytes = maxBytes;
         buffer.expectLong();
     }
 
@@ -36,7 +39,7 @@ public final class SnapshotHeaderCodec {
             if (inMessage) {
                 complete = true;
             } else {
-                buffer.expect(buffer.readLength(MAX_BYTES));
+                buffer.expect(buffer.readLength(maxBytes, ADVICE));
                 inMessage = true;
             }
         }

@@ -17,6 +17,9 @@ public record LocalMember(
     public static final String URLS = "X-PeerURLs";
     public static final String TO = "X-Raft-To";
 
+    /** Present if the sender applies v2 writes although its version is one of an etcd that doesn't. */
+    public static final String APPLIES_V2 = "X-Pharos-V2";
+
     public LocalMember {
         peerUrls = List.copyOf(peerUrls);
     }
@@ -27,6 +30,7 @@ public record LocalMember(
                 .set(VERSION, serverVersion)
                 .set(MINIMUM_VERSION, minimumClusterVersion)
                 .set(CLUSTER, Long.toHexString(clusterId))
+                .set(APPLIES_V2, "true")
                 .set(URLS, String.join(",", peerUrls));
     }
 }

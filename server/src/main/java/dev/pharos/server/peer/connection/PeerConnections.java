@@ -28,6 +28,7 @@ public final class PeerConnections {
     private final Map<StreamType, AtomicReference<@Nullable PeerStreamWriter>> streamWriters =
             new EnumMap<>(StreamType.class);
     private volatile boolean closed;
+    private volatile boolean lacksV2;
 
     private PeerConnections(PeerConnectionContext context, long member) {
         this.context = context;
@@ -82,6 +83,15 @@ public final class PeerConnections {
     /** Since when the connections have been working, by {@code System.nanoTime}; empty if they aren't. */
     public OptionalLong activeSince() {
         return status.activeSince();
+    }
+
+    /** Whether the member couldn't apply the writes of the v2 API when it last connected. */
+    public boolean lacksV2() {
+        return lacksV2;
+    }
+
+    public void setLacksV2(boolean isLacking) {
+        lacksV2 = isLacking;
     }
 
     public void markActive() {

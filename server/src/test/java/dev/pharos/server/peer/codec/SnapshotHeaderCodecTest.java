@@ -36,7 +36,7 @@ final class SnapshotHeaderCodecTest {
         int length = all.readableBytes();
         all.writeCharSequence("body", StandardCharsets.UTF_8);
         for (int at = 0; at < length; at++) {
-            SnapshotHeaderCodec head = new SnapshotHeaderCodec();
+            SnapshotHeaderCodec head = new SnapshotHeaderCodec(4 << 20);
             assertThat(head.isEmpty()).isTrue();
             ByteBuf rest = all.duplicate();
             assertThat(head.decode(rest.readSlice(at))).isFalse();
@@ -49,7 +49,7 @@ final class SnapshotHeaderCodecTest {
 
     @Test
     void an_oversized_header_is_rejected() {
-        SnapshotHeaderCodec head = new SnapshotHeaderCodec();
+        SnapshotHeaderCodec head = new SnapshotHeaderCodec(4 << 20);
         assertThatThrownBy(() -> head.decode(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump("0000000004000001"))))
                 .isInstanceOf(MalformedRecordException.class);
     }

@@ -1,0 +1,137 @@
+package dev.pharos.kvstore.operations;
+
+import dev.pharos.kvstore.alarm.Alarm.Kind;
+import dev.pharos.kvstore.alarm.AlarmStore;
+import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.v2store.V2Event;
+import dev.pharos.kvstore.v2store.V2Exception;
+import dev.pharos.kvstore.v2store.V2Store;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.Request;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/** Proposes the writes of the v2 API and, on the leader, the expiry of its nodes. Thread-safe. */
+public final class V2Operations {
+
+    private static final long CHECK_MILLIS = 100;
+    private static final System.Logger LOG = System.getLogger(V2Operations.class.getName());
+
+    private final MemberContext member;
+    private final long quotaBytes;
+    private final LongPredicate lacksV2;
+    private final ScheduledExecutorService timer;
+    private volatile boolean isFull;
+    private volatile boolean isExpiring;
+
+    private V2Operations(MemberContext member, long quotaBytes, LongPredicate lacksV2, ScheduledExecutorService timer) {
+        this.member = member;
+        this.quotaBytes = quotaBytes;
+        this.lacksV2 = lacksV2;
+        this.timer = timer;
+    }
+
+    /**
+     * Starts the periodic checks, which end with the timer.
+     *
+     * @param quotaBytes the limit for the nodes on disk; 0 or less for none
+     * @param lacksV2 whether the member with an id is known not to apply v2 writes
+     */
+    public static V2Operations start(
+            MemberContext member, long quotaBytes, LongPredicate lacksV2, ScheduledExecutorService timer) {
+        V2Operations operations = new V2Operations(member, quotaBytes, lacksV2, timer);
+        Future<?> unused = timer.scheduleWithFixedDelay(operations::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        return operations;
+    }
+
+    public MemberContext member() {
+        return member;
+    }
+
+    /** A snapshot may replace the store, so don't keep it. */
+    public V2Store store() {
+        return member.applied().v2();
+    }
+
+    /**
+     * Proposes a PUT, POST or DELETE. Throws or fails with a {@link V2Exception} or a {@link RequestRejectedException}.
+     */
+    public CompletableFuture<V2Event> write(Request.Builder request) {
+        memberWithoutV2().ifPresent(other -> {
+            throw new V2Exception(
+                    V2Exception.Code.RAFT_INTERNAL,
+                    "v2 writes are refused while member " + other.hexId() + " is in the cluster: it has no v2 API,"
+                            + " and etcd 3.6 or later would crash; replace it with Pharos, or use the v3 API");
+        });
+        AlarmStore alarms = member.applied().alarms();
+        if (alarms.isActive(Kind.CORRUPT)) {
+            throw new RequestRejectedException(EtcdError.CORRUPT);
+        }
+        boolean needsSpace = needsSpace(request);
+        if (needsSpace && alarms.isActive(Kind.NOSPACE)) {
+            throw new RequestRejectedException(EtcdError.NO_SPACE);
+        }
+        if (needsSpace && isFull) {
+            throw new RequestRejectedException(
+                    EtcdError.NO_SPACE, "delete v2 keys and run etcdctl defrag, or raise --quota-backend-bytes");
+        }
+        return propose(request).thenApply(result -> result.response(V2Event.class));
+    }
+
+    /** A refresh needs none, and without it the keys of running programs would expire. */
+    private static boolean needsSpace(Request.Builder request) {
+        boolean creates = request.getMethod().equals("POST") || (request.hasPrevExist() && !request.getPrevExist());
+        return !request.getMethod().equals("DELETE") && (creates || !request.getRefresh());
+    }
+
+    private Optional<ClusterMember> memberWithoutV2() {
+        for (ClusterMember other : member.applied().cluster().state().members().values()) {
+            if (lacksV2.test(other.id())) {
+                return Optional.of(other);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private CompletableFuture<AppliedResult> propose(Request.Builder request) {
+        return member.proposer().proposeRaw(id -> request.setID(id).build().toByteArray());
+    }
+
+    /** Never throws, because that would end the schedule. */
+    private void check() {
+        try {
+            isFull = quotaBytes > 0 && store().diskBytes() > quotaBytes;
+            expireDueNodes();
+        } catch (RuntimeException failure) {
+            if (!timer.isShutdown()) {
+                LOG.log(System.Logger.Level.WARNING, "checking the size and the TTLs of the v2 keys failed", failure);
+            }
+        }
+    }
+
+    /** Runs on the timer. One entry is under way at a time, so other writes get their turn in between. */
+    private void expireDueNodes() {
+        long now = V2Store.now();
+        if (isExpiring
+                || !store().mayHaveExpiredNodes(now)
+                || !member.isLeader()
+                || memberWithoutV2().isPresent()) {
+            return;
+        }
+        long cutoff = store().nextCutoff(now);
+        isExpiring = true;
+        Future<?> unused = propose(Request.newBuilder().setMethod("SYNC").setTime(cutoff))
+                .whenComplete((applied, failure) -> {
+                    isExpiring = false;
+                    if (failure == null && cutoff < now) {
+                        timer.execute(this::expireDueNodes);
+                    }
+                });
+    }
+}

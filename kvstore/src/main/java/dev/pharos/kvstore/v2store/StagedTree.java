@@ -1,0 +1,162 @@
+package dev.pharos.kvstore.v2store;
+
+import dev.pharos.kvstore.backend.BackendCursor;
+import dev.pharos.kvstore.backend.ColumnFamily;
+import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.mvcc.MvccStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The v2 tree as the apply thread sees it: the published rows, and the changes of the current batch. The methods that
+ * scan see only published nodes, so they must come before the first {@link #put} of a batch.
+ */
+final class StagedTree {
+
+    /** A larger directory is removed by a range deletion, which takes no time but slows later reads down a little. */
+    private static final int MAX_SINGLE_DELETIONS = 1000;
+
+    private final RowReader rows;
+    private final MvccStore batch;
+
+    /** What the batch has changed or removed, and the directories that it has read. */
+    private final Map<V2Path, Optional<V2Node>> nodes = new HashMap<>();
+
+    private final Set<V2Path> removedRanges = new HashSet<>();
+
+    /** No row has an earlier expiration. Scans start here, and so skip the tombstones of all earlier ones. */
+    private long firstExpiration;
+
+    StagedTree(RowReader rows, MvccStore batch) {
+        this.rows = rows;
+        this.batch = batch;
+        try (BackendCursor row = rows.scan(ColumnFamily.V2)) {
+            this.firstExpiration = timeOf(row, row.seek(V2Rows.expirationKey(Long.MIN_VALUE)));
+        }
+    }
+
+    private static long timeOf(BackendCursor row, boolean isOnRow) {
+        return isOnRow ? V2Rows.timeOfExpiration(row.key()) : Long.MAX_VALUE;
+    }
+
+    @Nullable
+    V2Node find(V2Path path) {
+        Optional<V2Node> staged = nodes.get(path);
+        if (staged != null) {
+            return staged.orElse(null);
+        }
+        V2Node stored = isInRemovedRange(path) ? null : V2Rows.findNode(rows, path);
+        if (stored != null && stored.isDirectory()) {
+            nodes.put(path, Optional.of(stored));
+        }
+        return stored;
+    }
+
+    private boolean isInRemovedRange(V2Path path) {
+        for (V2Path above = path; !removedRanges.isEmpty() && !above.isBuiltIn(); above = above.parent()) {
+            if (removedRanges.contains(above)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void put(V2Node node, @Nullable V2Node replaced) {
+        if (replaced != null) {
+            removeExpiration(replaced);
+        }
+        V2Rows.write(node, this::stage);
+        nodes.put(node.path(), Optional.of(node));
+        if (node.expires()) {
+            firstExpiration = Math.min(firstExpiration, node.expiration());
+        }
+    }
+
+    void stage(byte[] key, byte[] row) {
+        batch.stage(ColumnFamily.V2, key, row);
+    }
+
+    /** Removes a node with all that it contains. Scans if it is a directory. */
+    void remove(V2Node node) {
+        removeRow(node);
+        if (!node.isDirectory()) {
+            return;
+        }
+        V2Path path = node.path();
+        List<V2Node> content = firstNodesIn(path, MAX_SINGLE_DELETIONS + 1);
+        if (content.size() <= MAX_SINGLE_DELETIONS) {
+            content.forEach(this::removeRow);
+        } else {
+            batch.stageRangeRemoval(ColumnFamily.V2, V2Rows.nodeKey(path), V2Rows.keyAfter(path));
+            nodes.keySet().removeIf(known -> known.isBelow(path));
+            removedRanges.add(path);
+        }
+    }
+
+    private void removeRow(V2Node node) {
+        batch.stageRemoval(ColumnFamily.V2, V2Rows.nodeKey(node.path()));
+        removeExpiration(node);
+        nodes.put(node.path(), Optional.empty());
+    }
+
+    private void removeExpiration(V2Node node) {
+        if (node.expires()) {
+            batch.stageRemoval(ColumnFamily.V2, V2Rows.expirationKey(node));
+        }
+    }
+
+    /** Scans. */
+    boolean isEmpty(V2Path directory) {
+        return firstNodesIn(directory, 1).isEmpty();
+    }
+
+    /** Returns nodes at any depth, without their values. */
+    private List<V2Node> firstNodesIn(V2Path directory, int limit) {
+        List<V2Node> found = new ArrayList<>();
+        byte[] head = new byte[V2Rows.NODE_HEAD_BYTES];
+        try (BackendCursor row = rows.scan(ColumnFamily.V2, V2Rows.keyAfter(directory))) {
+            boolean isOnRow = row.seek(V2Rows.nodeKey(directory.childPrefix()));
+            for (; isOnRow && found.size() < limit; isOnRow = row.next()) {
+                row.copyValueStart(head);
+                found.add(V2Rows.node(V2Rows.pathOfNode(row.key()), ByteBuffer.wrap(head)));
+            }
+        }
+        return found;
+    }
+
+    /** Passes the nodes that expire up to a time to a consumer that removes them, the earliest first. Scans. */
+    void expire(long cutoff, Consumer<V2Node> remove) {
+        try (BackendCursor row = rows.scan(ColumnFamily.V2)) {
+            boolean isOnRow = row.seek(V2Rows.expirationKey(firstExpiration));
+            for (; isOnRow && V2Rows.timeOfExpiration(row.key()) <= cutoff; isOnRow = row.next()) {
+                byte[] key = row.key();
+                V2Node node = find(V2Rows.pathOfExpiration(key));
+                if (node != null && node.expiration() == V2Rows.timeOfExpiration(key)) {
+                    remove.accept(node);
+                } else {
+                    batch.stageRemoval(ColumnFamily.V2, key);
+                }
+            }
+            firstExpiration = timeOf(row, isOnRow);
+        }
+    }
+
+    /** No node expires before this time. */
+    long firstExpiration() {
+        return firstExpiration;
+    }
+
+    /** The batch is in the rows now. */
+    void published() {
+        nodes.clear();
+        removedRanges.clear();
+    }
+}

@@ -1,0 +1,257 @@
+package dev.pharos.kvstore.v2store;
+
+import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.BackendCursor;
+import dev.pharos.kvstore.backend.BackendSnapshot;
+import dev.pharos.kvstore.backend.ColumnFamily;
+import dev.pharos.kvstore.backend.RowBatch;
+import dev.pharos.kvstore.backend.RowReader;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.v2store.V2Event.Action;
+import dev.pharos.kvstore.v2store.V2Rows.Counter;
+import dev.pharos.wire.proto.etcdserverpb.Request;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tree of etcd's v2 API. The apply thread changes it; the changes become visible and durable with the next batch of
+ * the {@link MvccStore}. Reads are thread-safe. The nodes are only on disk, so the heap doesn't limit their number.
+ */
+public final class V2Store {
+
+    /** How many nodes one log entry expires. All other entries wait while it is applied. */
+    private static final int MAX_EXPIRED_NODES = 500;
+
+    private static final int MAX_EXPIRED_BYTES = 4 << 20;
+
+    /**
+     * The result of a read.
+     *
+     * @param index the index of the store at which it holds
+     */
+    public record Found(V2Node node, long index) {}
+
+    private final Backend backend;
+    private final V2History history;
+    private final V2Statistics statistics = new V2Statistics();
+    private volatile long publishedIndex;
+    private volatile long publishedFirstExpiration;
+
+    /** Owned by the apply thread, like the fields below. */
+    private final StagedTree tree;
+
+    private final List<V2History.Entry> stagedEvents = new ArrayList<>();
+    private Counter counter;
+    private Counter storedCounter;
+    private @Nullable V2Event lastEvent;
+
+    /** @param batch the store whose write batch takes the rows */
+    public V2Store(Backend backend, MvccStore batch, ClusterState cluster) {
+        this.backend = backend;
+        this.tree = new StagedTree(backend, batch);
+        this.counter = following(Counter.read(backend), cluster, 0);
+        this.storedCounter = counter;
+        if (!counter.equals(Counter.read(backend))) {
+            RowBatch derived = backend.newBatch();
+            derived.put(ColumnFamily.V2, V2Rows.INDEX, counter.toRow());
+            backend.write(derived);
+        }
+        this.history = new V2History(backend, counter);
+        this.publishedIndex = counter.index();
+        this.publishedFirstExpiration = tree.firstExpiration();
+    }
+
+    /** The current time in the unit of expirations. */
+    public static long now() {
+        return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+    }
+
+    /** Whether a client has ever changed the tree in these rows. */
+    public static boolean isUsed(RowReader rows) {
+        return Counter.read(rows).isUsed();
+    }
+
+    /** Whether the cluster may have members of etcd that keep a v2 tree. etcd 3.6 has removed it. */
+    public static boolean isSharedWithEtcd(String clusterVersion) {
+        return !EtcdVersions.isWellFormed(clusterVersion)
+                || EtcdVersions.isBelow(clusterVersion, EtcdVersions.FIRST_WITHOUT_V2);
+    }
+
+    /**
+     * Advances the index as etcd does, which keeps its members and the cluster version in the tree. Apply thread only.
+     *
+     * @param writes how many nodes etcd writes for the change
+     */
+    public void clusterChanged(ClusterState cluster, int writes) {
+        counter = following(counter, cluster, writes);
+    }
+
+    /**
+     * Snapshots of etcd 3.6 don't tell the index, so members that joined by one can't have counted alike. Until the
+     * first write, they all derive it from the members instead; for a new cluster, that is what etcd would have
+     * counted.
+     */
+    private static Counter following(Counter counter, ClusterState cluster, int writes) {
+        if (counter.isUsed() || isSharedWithEtcd(cluster.version())) {
+            return new Counter(counter.index() + writes, counter.isUsed());
+        }
+        long started = cluster.members().values().stream()
+                .filter(ClusterMember::hasStarted)
+                .count();
+        return new Counter(
+                1 + cluster.members().size() + started + 4L * cluster.removed().size(), false);
+    }
+
+    /** Whether the batch must be published before a request is applied, because the request scans rows. */
+    public boolean needsNewBatch(Request request) {
+        boolean scans = request.getMethod().equals("SYNC")
+                || (request.getMethod().equals("DELETE") && (request.getDir() || request.getRecursive()));
+        return scans && !counter.equals(storedCounter);
+    }
+
+    /**
+     * Applies a log entry. Apply thread only.
+     *
+     * @return the last change; empty if there was none
+     * @throws V2Exception if the request is rejected
+     */
+    public Optional<V2Event> apply(Request request) {
+        lastEvent = null;
+        V2Command.actionOf(request).ifPresent(action -> {
+            // Watchers don't see refreshes. etcd ignores the parameter in the other requests.
+            boolean isSilent = request.getRefresh() && action != Action.CREATE && !action.isRemoval();
+            try {
+                new V2Command(tree, request, counter.index(), now()).execute(action, event -> record(event, isSilent));
+            } catch (V2Exception rejected) {
+                statistics.writes().countFailure(action);
+                throw rejected;
+            }
+        });
+        return Optional.ofNullable(lastEvent);
+    }
+
+    private void record(V2Event event, boolean isSilent) {
+        counter = new Counter(event.index(), true);
+        lastEvent = event;
+        statistics.writes().countSuccess(event.action());
+        if (!isSilent) {
+            V2Rows.write(event, tree::stage);
+            stagedEvents.add(V2History.Entry.of(event));
+        }
+    }
+
+    /** Call this before the batch is written. Apply thread only. */
+    public void completeBatch() {
+        if (!counter.equals(storedCounter)) {
+            tree.stage(V2Rows.INDEX, counter.toRow());
+            storedCounter = counter;
+        }
+    }
+
+    /** Call this after the batch is written; wakes the watchers. Apply thread only. */
+    public void published() {
+        tree.published();
+        publishedFirstExpiration = tree.firstExpiration();
+        if (publishedIndex != counter.index() || !stagedEvents.isEmpty()) {
+            publishedIndex = counter.index();
+            history.append(stagedEvents, counter.index());
+            stagedEvents.clear();
+        }
+    }
+
+    /** The index of the last published change. */
+    public long index() {
+        return publishedIndex;
+    }
+
+    public V2History history() {
+        return history;
+    }
+
+    public V2Statistics statistics() {
+        return statistics;
+    }
+
+    /** Returns a node if it exists, without counting that as a read. */
+    public Optional<V2Node> find(V2Path path) {
+        return Optional.ofNullable(V2Rows.findNode(backend, path));
+    }
+
+    /**
+     * Reads a node, without the content of a directory.
+     *
+     * @throws V2Exception if it doesn't exist
+     */
+    public Found get(V2Path path) {
+        long index = publishedIndex;
+        V2Node node = V2Rows.findNode(backend, path);
+        // A snapshot of the rows costs more than checking that no batch came in between.
+        if (node != null && Counter.read(backend).index() == index) {
+            return new Found(node, index);
+        }
+        try (BackendSnapshot rows = backend.snapshot()) {
+            return get(rows, path);
+        }
+    }
+
+    private static Found get(RowReader rows, V2Path path) {
+        long index = Counter.read(rows).index();
+        V2Node node = V2Rows.findNode(rows, path);
+        if (node == null) {
+            throw V2Command.notFound(path, above -> V2Rows.findNode(rows, above), index);
+        }
+        return new Found(node, index);
+    }
+
+    /**
+     * Starts to read a node with its content. The caller closes the listing.
+     *
+     * @throws V2Exception if the node doesn't exist
+     */
+    public V2Listing list(V2Path path, V2Listing.Scope scope) {
+        BackendSnapshot rows = backend.snapshot();
+        try {
+            return new V2Listing(rows, get(rows, path), scope, rows::close);
+        } catch (RuntimeException failed) {
+            rows.close();
+            throw failed;
+        }
+    }
+
+    /** Whether {@link #nextCutoff} is worth calling. */
+    public boolean mayHaveExpiredNodes(long now) {
+        return publishedFirstExpiration <= now;
+    }
+
+    /**
+     * Returns the time up to which the next log entry should expire nodes. If very many are due, it is earlier than
+     * now, so that they take several entries.
+     */
+    public long nextCutoff(long now) {
+        try (BackendCursor row = backend.scan(ColumnFamily.V2, V2Rows.expirationKey(now))) {
+            long bytes = 0;
+            boolean isOnRow = row.seek(V2Rows.expirationKey(publishedFirstExpiration));
+            for (int count = 1; isOnRow; count++) {
+                bytes += ByteBuffer.wrap(row.value()).getInt();
+                if (count == MAX_EXPIRED_NODES || bytes >= MAX_EXPIRED_BYTES) {
+                    return V2Rows.timeOfExpiration(row.key());
+                }
+                isOnRow = row.next();
+            }
+            return now;
+        }
+    }
+
+    /** Returns about how much disk space the nodes take, including removed ones until their files are rewritten. */
+    public long diskBytes() {
+        return backend.approximateBytes(ColumnFamily.V2, V2Rows.FIRST_NODE, V2Rows.END);
+    }
+}
