@@ -24,6 +24,9 @@ public record V2Path(String latin1) {
     /** The users and roles of the v2 API. */
     public static final V2Path AUTH = new V2Path("/2");
 
+    /** Has the value {@code true} while clients of the v2 API need its users. */
+    public static final V2Path AUTH_ENABLED = new V2Path("/2/enabled");
+
     static V2Path of(ByteString path) {
         return ROOT.resolve(path);
     }

@@ -44,6 +44,10 @@ public final class V2Store {
     private final V2Statistics statistics = new V2Statistics();
     private volatile long publishedIndex;
     private volatile long publishedFirstExpiration;
+    private volatile boolean isAuthEnabled;
+
+    /** The index that the rows have, or will have when the batch that is being written is in them. */
+    private volatile long writtenIndex;
 
     /** Owned by the apply thread, like the fields below. */
     private final StagedTree tree;
@@ -51,6 +55,7 @@ public final class V2Store {
     private final List<V2History.Entry> stagedEvents = new ArrayList<>();
     private Counter counter;
     private Counter storedCounter;
+    private boolean hasAuthChanged;
     private @Nullable V2Event lastEvent;
 
     /** @param batch the store whose write batch takes the rows */
@@ -66,6 +71,8 @@ public final class V2Store {
         }
         this.history = new V2History(backend, counter);
         this.publishedIndex = counter.index();
+        this.writtenIndex = counter.index();
+        this.isAuthEnabled = readAuthEnabled();
         this.publishedFirstExpiration = tree.firstExpiration();
     }
 
@@ -141,6 +148,7 @@ public final class V2Store {
     private void record(V2Event event, boolean isSilent) {
         counter = new Counter(event.index(), true);
         lastEvent = event;
+        hasAuthChanged |= !event.node().path().isBelow(V2Path.KEYS);
         statistics.writes().countSuccess(event.action());
         if (!isSilent) {
             V2Rows.write(event, tree::stage);
@@ -153,18 +161,34 @@ public final class V2Store {
         if (!counter.equals(storedCounter)) {
             tree.stage(V2Rows.INDEX, counter.toRow());
             storedCounter = counter;
+            writtenIndex = counter.index();
         }
     }
 
     /** Call this after the batch is written; wakes the watchers. Apply thread only. */
     public void published() {
         tree.published();
+        if (hasAuthChanged) {
+            hasAuthChanged = false;
+            isAuthEnabled = readAuthEnabled();
+        }
         publishedFirstExpiration = tree.firstExpiration();
         if (publishedIndex != counter.index() || !stagedEvents.isEmpty()) {
             publishedIndex = counter.index();
             history.append(stagedEvents, counter.index());
             stagedEvents.clear();
         }
+    }
+
+    private boolean readAuthEnabled() {
+        return find(V2Path.AUTH_ENABLED)
+                .filter(node -> node.value().toStringUtf8().equals("true"))
+                .isPresent();
+    }
+
+    /** Whether the users of the v2 API are enabled. Every request asks, so the answer is kept in memory. */
+    public boolean isAuthEnabled() {
+        return isAuthEnabled;
     }
 
     /** The index of the last published change. */
@@ -194,7 +218,7 @@ public final class V2Store {
         long index = publishedIndex;
         V2Node node = V2Rows.findNode(backend, path);
         // A snapshot of the rows costs more than checking that no batch came in between.
-        if (node != null && Counter.read(backend).index() == index) {
+        if (node != null && writtenIndex == index) {
             return new Found(node, index);
         }
         try (BackendSnapshot rows = backend.snapshot()) {

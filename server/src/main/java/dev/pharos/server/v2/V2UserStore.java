@@ -31,7 +31,7 @@ final class V2UserStore {
 
     static final Permissions EVERYTHING = new Permissions(List.of("/*"), List.of("/*"));
 
-    private static final V2Path ENABLED = V2Path.AUTH.resolve("enabled");
+    private static final V2Path ENABLED = V2Path.AUTH_ENABLED;
     private static final V2Path USERS = V2Path.AUTH.resolve("users");
     private static final V2Path ROLES = V2Path.AUTH.resolve("roles");
 
@@ -104,11 +104,7 @@ final class V2UserStore {
     }
 
     boolean isEnabled() {
-        return operations
-                .store()
-                .find(ENABLED)
-                .filter(node -> node.value().toStringUtf8().equals("true"))
-                .isPresent();
+        return operations.store().isAuthEnabled();
     }
 
     Optional<User> findUser(String name) {

@@ -30,6 +30,10 @@ public enum JsonEscaping {
     public void appendQuoted(StringBuilder out, String text) {
         out.append('"');
         int position = 0;
+        while (position < text.length() && isPlain(text.charAt(position))) {
+            position++;
+        }
+        out.append(text.substring(0, position));
         while (position < text.length()) {
             int codePoint = text.codePointAt(position);
             if (needsEscape(codePoint)) {
@@ -40,6 +44,11 @@ public enum JsonEscaping {
             position += Character.charCount(codePoint);
         }
         out.append('"');
+    }
+
+    /** Whether no variant escapes the character. Most texts consist of these, and are copied in one piece. */
+    private static boolean isPlain(char each) {
+        return each >= ' ' && each < 0x7f && each != '"' && each != '\\' && each != '<' && each != '>' && each != '&';
     }
 
     /** Returns whether this variant writes the code point as an escape sequence. */

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,11 @@ public final class HttpServerExchange {
 
     // Netty's constants are in lower case, which scripts that search for headers don't expect.
     private static final String CONNECTION = "Connection";
+
+    private record FormattedDate(long second, AsciiString text) {}
+
+    /** A cache for all connections: the header changes once per second, and formatting it takes long. */
+    private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
 
     /** The operations of the connection for the current exchange. */
     interface Connection {
@@ -256,13 +262,23 @@ public final class HttpServerExchange {
         HttpHeaders httpHeaders = response.headers();
         commonHeaders.forEach(httpHeaders::set);
         headers.forEach(httpHeaders::set);
-        httpHeaders.set("Date", DATE.format(Instant.now()));
+        httpHeaders.set("Date", currentDate());
         if (!keepAlive) {
             httpHeaders.set(CONNECTION, "close");
         } else if (!request.protocolVersion().isKeepAliveDefault()) {
             httpHeaders.set(CONNECTION, "keep-alive");
         }
         return response;
+    }
+
+    private static AsciiString currentDate() {
+        long second = System.currentTimeMillis() / 1000;
+        FormattedDate date = lastDate;
+        if (date.second() != second) {
+            date = new FormattedDate(second, new AsciiString(DATE.format(Instant.ofEpochSecond(second))));
+            lastDate = date;
+        }
+        return date.text();
     }
 
     private static HttpResponseStatus statusOf(int status) {
