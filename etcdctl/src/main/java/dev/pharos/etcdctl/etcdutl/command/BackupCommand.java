@@ -4,6 +4,7 @@ import dev.pharos.etcdctl.arguments.CommandSyntax;
 import dev.pharos.etcdctl.arguments.Flag;
 import dev.pharos.etcdctl.arguments.ParsedArguments;
 import dev.pharos.etcdctl.etcdutl.console.ToolContext;
+import dev.pharos.etcdctl.etcdutl.console.ToolLog.Fields;
 import dev.pharos.etcdctl.etcdutl.datadir.DataDirCopy;
 import dev.pharos.etcdctl.etcdutl.datadir.DataDirCopy.Location;
 import dev.pharos.etcdctl.runtime.ExitException;
@@ -36,8 +37,11 @@ final class BackupCommand implements EtcdutlCommand {
         if (!arguments.isTrue(WITH_V3)) {
             throw ExitException.badArguments("--with-v3=false is not supported since etcd v3.6");
         }
-        DataDirCopy.run(
-                location(arguments, DATA_DIR, WAL_DIR), location(arguments, BACKUP_DIR, BACKUP_WAL_DIR), context);
+        Location from = location(arguments, DATA_DIR, WAL_DIR);
+        Location to = location(arguments, BACKUP_DIR, BACKUP_WAL_DIR);
+        DataDirCopy.run(from, to, context.progress());
+        Fields fields = new Fields().with(DATA_DIR, from.dataDir()).with(BACKUP_DIR, to.dataDir());
+        context.log().info("etcdutl/backup", "copied member", fields);
     }
 
     private static Location location(ParsedArguments arguments, String dataDir, String walDir) {

@@ -1,7 +1,5 @@
 package dev.pharos.etcdctl.etcdutl.datadir;
 
-import dev.pharos.etcdctl.etcdutl.console.ToolContext;
-import dev.pharos.etcdctl.etcdutl.console.ToolLog.Fields;
 import dev.pharos.etcdctl.output.ProgressLine;
 import dev.pharos.etcdctl.runtime.ExitException;
 import dev.pharos.etcdctl.text.GoStrings;
@@ -58,15 +56,10 @@ public final class DataDirCopy {
      *
      * @throws ExitException if that fails; nothing is left behind
      */
-    public static void run(Location from, Location to, ToolContext context) {
+    public static void run(Location from, Location to, ProgressLine progress) {
         MemberDataDir directory = MemberDataDir.at(from.dataDir());
         try {
-            directory.runLocked(new DataDirCopy(from, to, context.progress())::run);
-            context.log()
-                    .info(
-                            "etcdutl/backup",
-                            "copiedBytes member",
-                            new Fields().with("data-dir", from.dataDir()).with("backup-dir", to.dataDir()));
+            directory.runLocked(new DataDirCopy(from, to, progress)::run);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
