@@ -13,30 +13,55 @@ import dev.pharos.etcdctl.runtime.ExitCode;
 import dev.pharos.etcdctl.runtime.ExitException;
 import dev.pharos.etcdctl.runtime.ProcessContext;
 import dev.pharos.etcdctl.runtime.RunningCommand;
+import dev.pharos.etcdctl.v2.V2Etcdctl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The program {@code etcdctl}, from its arguments to its exit code. An instance is used once. */
 public final class Etcdctl extends CommandLineProgram {
+    private final ProcessContext processContext;
+
     public Etcdctl(ProcessContext processContext) {
         super(processContext);
+        this.processContext = processContext;
     }
 
     @Override
     protected int execute(List<String> arguments) throws InterruptedException {
+        String api = processContext.environment().getOrDefault(CommonFlags.API_VARIABLE, "");
+        return switch (api) {
+            case "", "3" -> executeV3(arguments);
+            case "2" -> new V2Etcdctl(processContext, out(), err()).run(arguments);
+            default ->
+                printError(ExitException.error(
+                        "unsupported API version " + api + "; set " + CommonFlags.API_VARIABLE + " to 2 or 3"));
+        };
+    }
+
+    private int executeV3(List<String> arguments) throws InterruptedException {
         Found found;
         try {
             found = CommandRegistry.FINDER.find(arguments);
         } catch (UsageException unknown) {
-            err().line("Error: " + unknown.text())
-                    .line("Run 'etcdctl --help' for usage.")
-                    .flush();
-            return ExitCode.ERROR.number();
+            String text = unknown.text() + "\nRun 'etcdctl --help' for usage.";
+            return printError(v2Advice(arguments).orElseGet(() -> ExitException.error(text)));
         }
         if (found.path().equals("help")) {
             return help(found.rest());
         }
-        return CommandRegistry.PATHS.contains(found.path()) ? runCommand(found) : groupHelp(found);
+        if (CommandRegistry.PATHS.contains(found.path())) {
+            return runCommand(found);
+        }
+        return v2Advice(arguments).map(this::printError).orElseGet(() -> groupHelp(found));
+    }
+
+    /** Says how to get a command that only v2 has. Running it instead would touch keys that v3 commands don't see. */
+    private static Optional<ExitException> v2Advice(List<String> arguments) {
+        return V2Etcdctl.commandIn(arguments)
+                .filter(path -> !CommandRegistry.PATHS.contains(path))
+                .map(path -> ExitException.error("\"" + path + "\" is a command of the v2 API, whose data is separate"
+                        + " from that of v3; to use it, run \"export ETCDCTL_API=2\" first, or call etcdctlv2"));
     }
 
     private int help(List<String> topic) {

@@ -1,6 +1,6 @@
 /**
  * <b>What lives here.</b> The program {@code etcdctl}: its commands by name, help pages, and the way from arguments to
- * an exit code.
+ * an exit code. With {@code ETCDCTL_API=2}, the package {@code v2} gets the arguments instead.
  *
  * <pre>
  *   arguments --CommandFinder--&gt; command --ArgumentParser--&gt; ParsedArguments --Command.run--&gt; exit code

@@ -50,6 +50,17 @@ final class ArchitectureTest {
                     "discover.command",
                     "discover.register")
             .allow("lock", "text", "output", "arguments", "runtime", "key")
+            .allow("v2.client", "text")
+            .allow(
+                    "v2",
+                    "text",
+                    "json",
+                    "output",
+                    "arguments",
+                    "runtime",
+                    "etcdutl.console",
+                    "etcdutl.datadir",
+                    "v2.client")
             .allow(
                     PackageMap.ENTRANCE,
                     "completion",
@@ -65,7 +76,8 @@ final class ArchitectureTest {
                     "mirror",
                     "auth",
                     "check",
-                    "lock")
+                    "lock",
+                    "v2")
             .allow("training", "runtime", PackageMap.ENTRANCE)
             .allow("discover.training", "runtime", "discover", "training");
 

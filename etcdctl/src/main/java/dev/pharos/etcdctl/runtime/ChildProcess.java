@@ -18,6 +18,16 @@ public final class ChildProcess {
      */
     public static int run(RunningCommand runningCommand, List<String> command, Map<String, String> variables)
             throws InterruptedException {
+        return startWithoutInput(runningCommand, command, variables).waitFor();
+    }
+
+    /**
+     * Starts a program without input, with further environment variables.
+     *
+     * @throws ExitException if it can't be started
+     */
+    public static Process startWithoutInput(
+            RunningCommand runningCommand, List<String> command, Map<String, String> variables) {
         runningCommand.out().flush();
         runningCommand.err().flush();
         ProcessBuilder builder = new ProcessBuilder(command.stream()
@@ -26,8 +36,7 @@ public final class ChildProcess {
                 .inheritIO()
                 .redirectInput(new File("/dev/null"));
         variables.forEach((name, value) -> builder.environment().put(name, RawProcessArguments.encodeForChild(value)));
-        Process process = start(builder, command.get(0));
-        return process.waitFor();
+        return start(builder, command.get(0));
     }
 
     /**

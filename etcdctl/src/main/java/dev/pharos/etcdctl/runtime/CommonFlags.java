@@ -9,6 +9,9 @@ import java.util.Locale;
 public final class CommonFlags {
     private static final String ENVIRONMENT_PREFIX = "ETCDCTL_";
 
+    /** The variable that selects the command line: 2 for that of the v2 API; 3 is the default. */
+    public static final String API_VARIABLE = ENVIRONMENT_PREFIX + "API";
+
     /** In alphabetical order, as help pages list them. */
     public static final List<Flag> FLAGS = List.of(
             Flag.string(

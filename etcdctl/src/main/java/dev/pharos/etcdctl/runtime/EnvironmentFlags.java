@@ -25,7 +25,7 @@ final class EnvironmentFlags {
      */
     static ParsedArguments apply(ParsedArguments arguments, Map<String, String> environment, OutputBuffer err) {
         Map<String, String> values = new HashMap<>();
-        Set<String> known = new HashSet<>();
+        Set<String> known = new HashSet<>(Set.of(CommonFlags.API_VARIABLE));
         for (Flag flag : CommonFlags.FLAGS) {
             String variable = CommonFlags.variable(flag.name());
             String value = environment.getOrDefault(variable, "");

@@ -11,7 +11,6 @@ import dev.pharos.etcdctl.output.ProgressLine;
 import dev.pharos.etcdctl.output.ResponseFormat;
 import dev.pharos.etcdctl.output.ResponseFormats;
 import dev.pharos.etcdctl.runtime.ProcessContext.Stream;
-import dev.pharos.wire.dns.SrvResolver;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import java.time.Duration;
@@ -230,7 +229,7 @@ public final class RunningCommand implements AutoCloseable {
         if (endpoints == null) {
             ParsedArguments complete = withEnvironment();
             List<String> found = SrvEndpointDiscovery.isEnabled(complete)
-                    ? new SrvEndpointDiscovery(SrvResolver.fromSystemProperty(), err).endpoints(complete)
+                    ? SrvEndpointDiscovery.ofThisProcess(err).endpoints(complete)
                     : List.of();
             endpoints = found.isEmpty()
                     ? complete.strings("endpoints").stream().map(String::strip).toList()

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds endpoints in the DNS SRV records of a domain. */
-final class SrvEndpointDiscovery {
+public final class SrvEndpointDiscovery {
     private static final String DOMAIN = "discovery-srv";
     private static final String HTTPS = "https://";
     private static final String HTTP = "http://";
@@ -21,6 +21,11 @@ final class SrvEndpointDiscovery {
     SrvEndpointDiscovery(SrvResolver resolver, OutputBuffer err) {
         this.resolver = resolver;
         this.err = err;
+    }
+
+    /** Uses the name servers of the system, or those of the property {@code pharos.name-servers}. */
+    public static SrvEndpointDiscovery ofThisProcess(OutputBuffer err) {
+        return new SrvEndpointDiscovery(SrvResolver.fromSystemProperty(), err);
     }
 
     static boolean isEnabled(ParsedArguments arguments) {
@@ -40,7 +45,7 @@ final class SrvEndpointDiscovery {
      *
      * @throws ExitException if there are no records
      */
-    List<String> endpoints(ParsedArguments arguments) {
+    public List<String> endpoints(ParsedArguments arguments) {
         String name = arguments.string("discovery-srv-name");
         String service = (name.isEmpty() ? "" : "-" + name) + "._tcp." + arguments.string(DOMAIN);
         List<String> found = new ArrayList<>();

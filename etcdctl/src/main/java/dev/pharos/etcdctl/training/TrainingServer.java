@@ -48,18 +48,18 @@ public final class TrainingServer {
                 .start();
         List<Object> unused = List.of(RawProcessArguments.arguments(arguments), RawProcessArguments.environment());
         for (List<String> words : lines.apply("--endpoints=127.0.0.1:" + server.getPort())) {
-            run.run(processContext(), words);
+            run.run(processContext(Map.of()), words);
         }
         server.shutdownNow();
         Future<?> unusedEnd = loops.shutdownGracefully();
     }
 
-    private static ProcessContext processContext() {
+    static ProcessContext processContext(Map<String, String> environment) {
         return new ProcessContext(
                 new ByteArrayInputStream(new byte[0]),
                 OutputStream.nullOutputStream(),
                 OutputStream.nullOutputStream(),
-                Map.of(),
+                environment,
                 Set.of());
     }
 }

@@ -156,6 +156,15 @@ final class LauncherTest {
     }
 
     @Test
+    void etcdctlv2_starts_etcdctl_with_the_variable_for_v2() throws IOException, InterruptedException {
+        Path script = unpacked("etcdctlv2");
+        program(script.resolveSibling("etcdctl"), "#!/bin/sh\nprintf '<%s>' \"$ETCDCTL_API\" \"$@\"\n");
+        Path link = Files.createSymbolicLink(directory.resolve("ctl"), script);
+        assertThat(run(Map.of("ETCDCTL_API", "3"), link, "set", "a b", "").out())
+                .isEqualTo("<2><set><a b><>");
+    }
+
+    @Test
     void a_restore_uses_the_optimizing_compiler() throws IOException, InterruptedException {
         Path script = unpacked("etcdutl");
         Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString(), "PHAROS_JAVA_OPTS", "-Xmx99m");

@@ -1,0 +1,34 @@
+package dev.pharos.etcdctl.v2;
+
+import dev.pharos.etcdctl.arguments.ParsedArguments;
+import dev.pharos.etcdctl.etcdutl.console.FileErrorText;
+import dev.pharos.etcdctl.etcdutl.datadir.DataDirCopy;
+import dev.pharos.etcdctl.etcdutl.datadir.DataDirCopy.Location;
+import dev.pharos.etcdctl.runtime.ExitException;
+import dev.pharos.etcdctl.runtime.RawProcessArguments;
+import java.io.UncheckedIOException;
+
+/** The v2 command {@code backup}: copies the data directory of a stopped member, as {@code etcdutl backup} does. */
+final class V2BackupCommand {
+    private V2BackupCommand() {}
+
+    static void run(V2Context context) {
+        ParsedArguments arguments = context.arguments();
+        Location from = location(arguments, "data-dir", "wal-dir");
+        Location to = location(arguments, "backup-dir", "backup-wal-dir");
+        try {
+            DataDirCopy.run(from, to, context.command().progress());
+        } catch (UncheckedIOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
+        }
+    }
+
+    private static Location location(ParsedArguments arguments, String dataDir, String walDir) {
+        String directory = arguments
+                .optionalString(dataDir)
+                .orElseThrow(() -> ExitException.error("backup needs a directory in --" + dataDir));
+        return new Location(
+                RawProcessArguments.path(directory),
+                arguments.optionalString(walDir).map(RawProcessArguments::path));
+    }
+}
