@@ -52,6 +52,7 @@ import dev.pharos.etcdctl.member.MemberUpdateCommand;
 import dev.pharos.etcdctl.mirror.MakeMirrorCommand;
 import dev.pharos.etcdctl.runtime.Command;
 import dev.pharos.etcdctl.runtime.CommonFlags;
+import dev.pharos.etcdctl.v2.migration.MigrateV2Command;
 import dev.pharos.etcdctl.watch.WatchCommand;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +96,7 @@ final class CommandRegistry {
             "member promote",
             "member remove",
             "member update",
+            "migrate-v2",
             "move-leader",
             "put",
             "role add",
@@ -173,6 +175,7 @@ final class CommandRegistry {
             case "get" -> new GetCommand();
             case "lock" -> new LockCommand();
             case "make-mirror" -> new MakeMirrorCommand();
+            case "migrate-v2" -> new MigrateV2Command();
             case "put" -> new PutCommand();
             case "txn" -> new TxnCommand();
             case "version" -> new EtcdctlVersionCommand();

@@ -81,6 +81,14 @@ final class HelpExamples {
             Map.entry("make-mirror", """
                     etcdctl make-mirror 10.0.1.1:2379 --prefix=app/ --dest-prefix=copy/
                     """),
+            Map.entry("migrate-v2", """
+                    etcdctl migrate-v2 --prefix /v2/ --dry-run
+                    etcdctl migrate-v2 --prefix /v2/ --watch      # follows the changes until you press Ctrl-C
+                    etcdctl migrate-v2 --prefix / --source-endpoints http://10.0.0.1:2379 --hidden /_coreos.com
+
+                    Keys and directories whose names begin with an underscore are hidden: v2 doesn't list them, so
+                    they are copied only if --hidden names them. Empty directories are not copied.
+                    """),
             Map.entry("completion", """
                     source <(etcdctl completion bash)
                     etcdctl completion zsh >"${fpath[1]}/_etcdctl"

@@ -51,6 +51,7 @@ final class ArchitectureTest {
                     "discover.register")
             .allow("lock", "text", "output", "arguments", "runtime", "key")
             .allow("v2.client", "text")
+            .allow("v2.migration", "text", "output", "arguments", "runtime", "key", "v2.client")
             .allow(
                     "v2",
                     "text",
@@ -77,7 +78,8 @@ final class ArchitectureTest {
                     "auth",
                     "check",
                     "lock",
-                    "v2")
+                    "v2",
+                    "v2.migration")
             .allow("training", "runtime", PackageMap.ENTRANCE)
             .allow("discover.training", "runtime", "discover", "training");
 
