@@ -8,7 +8,7 @@ import dev.pharos.etcdctl.runtime.ExitException;
 import dev.pharos.etcdctl.runtime.RawProcessArguments;
 import java.io.UncheckedIOException;
 
-/** The v2 command {@code backup}: copies the data directory of a stopped member, as {@code etcdutl backup} does. */
+/** The v2 command {@code backup}: copies the data directory of a member, which may be a running Pharos. */
 final class V2BackupCommand {
     private V2BackupCommand() {}
 
@@ -17,7 +17,7 @@ final class V2BackupCommand {
         Location from = location(arguments, "data-dir", "wal-dir");
         Location to = location(arguments, "backup-dir", "backup-wal-dir");
         try {
-            DataDirCopy.run(from, to, context.command().progress());
+            DataDirCopy.runEvenIfLive(from, to, context.command().progress());
         } catch (UncheckedIOException failure) {
             throw ExitException.error(FileErrorText.of(failure));
         }

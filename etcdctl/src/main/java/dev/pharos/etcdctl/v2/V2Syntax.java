@@ -96,7 +96,7 @@ final class V2Syntax {
             new CommandSyntax(
                     "backup",
                     "",
-                    "Copies the data directory of a stopped member",
+                    "Copies the data directory of a member",
                     Flag.string("data-dir", "", "the data directory of the member"),
                     Flag.string("wal-dir", "", "the directory of its log, if that is elsewhere"),
                     Flag.string("backup-dir", "", "the directory for the copy"),

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,9 +87,46 @@ final class V2GuidesTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void a_backup_starts_as_a_new_cluster_with_the_v2_keys(Server server) throws Exception {
+    @Test
+    void a_backup_of_a_pharos_that_is_being_written_to_has_all_that_was_acknowledged_before() throws Exception {
+        Path data = directory.resolve("data");
+        Path copy = directory.resolve("backup");
+        AtomicInteger acknowledged = new AtomicInteger();
+        int before;
+        try (V2Cluster cluster = V2Cluster.start(Server.PHAROS, data)) {
+            V2Tool.OURS.run(cluster, "set /count 0");
+            CompletableFuture<ProgramResult> backup = new CompletableFuture<>();
+            CompletableFuture<Void> writer =
+                    CompletableFuture.runAsync(() -> countUntil(backup, cluster, acknowledged));
+            before = acknowledged.get();
+            backup.complete(V2Tool.OURS.run(cluster, "backup --data-dir " + data + " --backup-dir " + copy));
+            writer.get();
+            assertThat(backup.get()).isEqualTo(new ProgramResult(0, "", ""));
+        }
+        try (V2Cluster cluster = V2Cluster.start(Server.PHAROS, copy, "--force-new-cluster")) {
+            String count =
+                    V2Tool.OURS.run(cluster, "--no-sync get /count").out().strip();
+            assertThat(Integer.parseInt(count)).isBetween(before, acknowledged.get());
+        }
+    }
+
+    private static void countUntil(CompletableFuture<?> end, V2Cluster cluster, AtomicInteger acknowledged) {
+        try {
+            while (!end.isDone()) {
+                assertThat(V2Tool.OURS
+                                .run(cluster, "set /count " + (acknowledged.get() + 1))
+                                .status())
+                        .isZero();
+                acknowledged.incrementAndGet();
+            }
+        } catch (InterruptedException interruption) {
+            throw new AssertionError(interruption);
+        }
+    }
+
+    @Test
+    void a_backup_of_etcd_needs_a_stopped_member() throws Exception {
+        Server server = Server.ETCD;
         Path data = directory.resolve("data");
         Path copy = directory.resolve("backup");
         String backup = "backup --data-dir " + data + " --backup-dir " + copy;

@@ -5,24 +5,31 @@ import dev.pharos.etcdctl.runtime.ExitException;
 import dev.pharos.etcdctl.text.GoStrings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
-/** Copies the data directory of a stopped member. The copy is the same member, with the same ids. */
+/** Copies the data directory of a member. The copy is the same member, with the same ids. */
 public final class DataDirCopy {
     private static final String LOCK = "lock";
     private static final String WAL = "wal";
 
+    private static final int SECTOR_BYTES = 512;
+    private static final int MAX_LIVE_ATTEMPTS = 5;
+
     private final Location from;
     private final Location to;
     private final ProgressLine progress;
+    private boolean mayBeRunning;
     private long copiedBytes;
     private long totalBytes;
 
@@ -52,7 +59,7 @@ public final class DataDirCopy {
     }
 
     /**
-     * Copies the data directory.
+     * Copies the data directory of a stopped member.
      *
      * @throws ExitException if that fails; nothing is left behind
      */
@@ -63,6 +70,36 @@ public final class DataDirCopy {
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+    }
+
+    /**
+     * Like {@link #run}, but a member of Pharos may be running. The copy is then what a crash would have left, with all
+     * that the member had acknowledged before.
+     */
+    public static void runEvenIfLive(Location from, Location to, ProgressLine progress) {
+        if (MemberDataDir.at(from.dataDir()).owner() != MemberDataDir.Owner.PHAROS) {
+            run(from, to, progress);
+            return;
+        }
+        DataDirCopy copy = new DataDirCopy(from, to, progress);
+        copy.mayBeRunning = true;
+        for (int attempt = 0; attempt < MAX_LIVE_ATTEMPTS; attempt++) {
+            try {
+                copy.run();
+                return;
+            } catch (SourceChangedException changed) {
+                copy.copiedBytes = 0;
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+        throw ExitException.error("the member in " + from.dataDir()
+                + " replaces its files faster than they are copied; use etcdctl snapshot save, or stop the member");
+    }
+
+    /** The running member has added, changed or removed a file other than by appending to its log. */
+    private static final class SourceChangedException extends IOException {
+        private static final long serialVersionUID = 1L;
     }
 
     private void run() throws IOException {
@@ -93,16 +130,24 @@ public final class DataDirCopy {
 
     /** Renames the member directory last: without it, the target counts as empty. */
     private void copyAll() throws IOException {
-        totalBytes = bytes(from.member())
-                + (from.walDir().isPresent() ? bytes(from.walDir().get()) : 0);
         Path member = to.unfinishedMember();
+        Map<Path, Long> sizes = sizes();
+        totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
         AtomicFiles.create(member);
-        for (String name : AtomicFiles.names(from.member())) {
-            if (!name.equals(WAL)) {
-                copy(from.member().resolve(name), member.resolve(name));
+        try {
+            for (String name : AtomicFiles.names(from.member())) {
+                if (!name.equals(WAL)) {
+                    copy(from.member().resolve(name), member.resolve(name));
+                }
             }
+            // The log comes last, so that it has all that the store has.
+            copy(from.walDir().orElse(from.member().resolve(WAL)), to.unfinishedWal());
+        } catch (NoSuchFileException removed) {
+            throw sizes().equals(sizes) ? removed : new SourceChangedException();
         }
-        copy(from.walDir().orElse(from.member().resolve(WAL)), to.unfinishedWal());
+        if (!sizes().equals(sizes)) {
+            throw new SourceChangedException();
+        }
         AtomicFiles.sync(member);
         if (to.walDir().isPresent()) {
             AtomicFiles.rename(to.unfinishedWal(), to.walDir().get());
@@ -110,13 +155,24 @@ public final class DataDirCopy {
         AtomicFiles.rename(member, to.member());
     }
 
-    private static long bytes(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            long sum = 0;
-            for (Path file : all.filter(Files::isRegularFile).toList()) {
-                sum += Files.size(file);
+    /** A member never overwrites a file, except for the zeros at the end of its log. So the sizes show every change. */
+    private Map<Path, Long> sizes() throws IOException {
+        Map<Path, Long> sizes = new HashMap<>();
+        addSizes(from.member(), sizes);
+        if (from.walDir().isPresent()) {
+            addSizes(from.walDir().get(), sizes);
+        }
+        return sizes;
+    }
+
+    private static void addSizes(Path path, Map<Path, Long> sizes) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            for (String name : AtomicFiles.names(path)) {
+                addSizes(path.resolve(name), sizes);
             }
-            return sum;
+        } else {
+            // Unlike Files.size, this doesn't fail for a file that has just been removed.
+            sizes.put(path, path.toFile().length());
         }
     }
 
@@ -140,13 +196,39 @@ public final class DataDirCopy {
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
             long position = 0;
             long size = in.size();
-            while (position < size) {
-                long count = in.transferTo(position, Math.min(size - position, 1 << 20), out);
+            long end = mayBeRunning && source.toString().endsWith(".wal") ? endOfRecords(in) : size;
+            while (position < end) {
+                long count = in.transferTo(position, Math.min(end - position, 1 << 20), out);
+                if (count == 0) {
+                    throw new SourceChangedException();
+                }
                 position += count;
                 copiedBytes += count;
                 progress.showPercentage("copying", copiedBytes, totalBytes);
             }
+            if (end < size) {
+                out.write(ByteBuffer.allocate(1), size - 1);
+                copiedBytes += size - end;
+            }
             out.force(true);
         }
+    }
+
+    /**
+     * Returns the end of the last sector of a log segment that isn't empty. The member may overtake a copy that goes
+     * further, which would leave a gap. A record that is cut off here looks like a write that a crash has torn.
+     */
+    private static long endOfRecords(FileChannel segment) throws IOException {
+        ByteBuffer block = ByteBuffer.allocate(128 * SECTOR_BYTES);
+        long size = segment.size();
+        for (long start = size - size % block.capacity(); start >= 0; start -= block.capacity()) {
+            segment.read(block.clear(), start);
+            for (int at = block.position() - 1; at >= 0; at--) {
+                if (block.get(at) != 0) {
+                    return Math.min(size, start + at - at % SECTOR_BYTES + SECTOR_BYTES);
+                }
+            }
+        }
+        return 0;
     }
 }
