@@ -54,6 +54,7 @@ final class ArchitectureTest {
             .allow(
                     "operations",
                     "v2store",
+                    "backend",
                     "auth",
                     "model",
                     "failpoint",

@@ -128,7 +128,7 @@ public final class KvServer implements AutoCloseable {
     private final ActiveStore store;
     private final WatchHub watchHub;
     private final EventLoops eventLoops;
-    private final V2PeerStatistics peerStatistics;
+    private final V2PeerStatistics peerStatistics = new V2PeerStatistics();
     private final MemberContext member;
     private final Authenticator authenticator;
     private final ClientEndpoints clientEndpoints;
@@ -183,9 +183,7 @@ public final class KvServer implements AutoCloseable {
         PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout(), tls.peers()));
         RestoreCheck restoreCheck = new RestoreCheck(options, dataDir, peerClient, log);
         lockDataDir(dataDir, restoreCheck);
-        this.auditLog = options.security()
-                .audit()
-                .map(audit -> resources.register(MetricsBindings.openAuditLog(audit, metrics, log)));
+        this.auditLog = MetricsBindings.openAuditLog(options, metrics, log).map(resources::register);
         this.pools = resources.register(WorkerPools.start());
         RaftStorage raftStorage = resources.register(new RaftStorage(dataDir, options.storage(), pools.segments()));
 
@@ -207,13 +205,9 @@ public final class KvServer implements AutoCloseable {
                 new PeerMembershipSync(bootstrap, network, metrics.network(), this::onMemberRemoved);
         PeerHashCollector peerHashes =
                 new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
-        bootstrap.requireStartable(store.replicatedState().cluster().state());
-        checkForCorruption(bootstrap, peerHashes);
+        checkBeforeStart(bootstrap, peerHashes);
         membership.follow(store.replicatedState().cluster().state());
-        LeadershipListener leadership = new LeadershipListener(
-                store.replicatedState().leases(), options.raft().election(), metrics, log, onFailure);
-        this.peerStatistics = new V2PeerStatistics(leadership::leaderSince);
-        this.member = startRaftNode(bootstrap, raftStorage, network, membership, leadership);
+        this.member = startRaftNode(bootstrap, raftStorage, network, membership);
 
         this.authenticator = resources.register(new Authenticator(member, options.security(), log));
         GrpcServiceSet services = resources.register(createServices(membership, peerClient));
@@ -227,12 +221,7 @@ public final class KvServer implements AutoCloseable {
         startLeaderTasks(services, membership, peerHashes);
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
-        V2Api v2 = resources.register(createV2Api(services, network));
-        this.clientEndpoints = openClientEndpoints(services, v2, health, clientResources);
-        resources.register(() -> clientEndpoints.drain(() -> {
-            services.endStreams();
-            v2.endWatches();
-        }));
+        this.clientEndpoints = openClientEndpoints(services, createV2Api(services, network), health, clientResources);
     }
 
     private void lockDataDir(DataDir dataDir, RestoreCheck restoreCheck) throws InterruptedException {
@@ -291,8 +280,9 @@ public final class KvServer implements AutoCloseable {
         }
     }
 
-    /** Compares a restarted member's data with that of its peers. A new member has no data yet. */
-    private void checkForCorruption(Bootstrap bootstrap, PeerHashCollector peerHashes) throws InterruptedException {
+    /** Also compares a restarted member's data with that of its peers. A new member has no data yet. */
+    private void checkBeforeStart(Bootstrap bootstrap, PeerHashCollector peerHashes) throws InterruptedException {
+        bootstrap.requireStartable(store.replicatedState().cluster().state());
         if (bootstrap.isRestart() && options.gates().isEnabled(FeatureGate.INITIAL_CORRUPT_CHECK)) {
             new InitialCorruptCheck(peerHashes, log).findInconsistency().ifPresent(reason -> {
                 log.error("checkInitialHashKV failed").with("error", reason).write();
@@ -303,12 +293,11 @@ public final class KvServer implements AutoCloseable {
 
     /** Starts applying committed entries. */
     private MemberContext startRaftNode(
-            Bootstrap bootstrap,
-            RaftStorage raftStorage,
-            PeerNetwork network,
-            PeerMembershipSync membership,
-            LeadershipListener leadership) {
+            Bootstrap bootstrap, RaftStorage raftStorage, PeerNetwork network, PeerMembershipSync membership) {
         LeaseStore leases = store.replicatedState().leases();
+        LeadershipListener leadership =
+                new LeadershipListener(leases, options.raft().election(), metrics, log, onFailure);
+        peerStatistics.setLeaderSince(leadership::leaderSince);
 
         RaftNode<AppliedResult> node = resources.register(RaftNodeFactory.builder(
                         bootstrap,
@@ -409,7 +398,7 @@ public final class KvServer implements AutoCloseable {
                 options.service().limits().maxRequestBytes(),
                 componentOptions.memory().v2ResponseBytes()));
         metrics.v2().watchers.setSource(v2::watchCount);
-        return v2;
+        return resources.register(v2);
     }
 
     private ClientEndpoints openClientEndpoints(
@@ -435,6 +424,10 @@ public final class KvServer implements AutoCloseable {
                         inProcessServer,
                         new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser, v2));
         clientResources.register(endpoints::close);
+        resources.register(() -> endpoints.drain(() -> {
+            services.endStreams();
+            v2.endWatches();
+        }));
         return endpoints;
     }
 

@@ -17,9 +17,9 @@
  *
  * <p><b>Thread.</b> The apply thread replaces the store, and the starting thread before that; any thread reads.
  *
- * <p><b>May use.</b> {@code auth}, {@code model}, {@code failpoint}, {@code backend}, {@code alarm}, {@code cluster},
- * {@code lease}, {@code mvcc}, {@code apply}, {@code backup}, {@code datadir}, {@code raft}'s model and state machine,
- * {@code wire}'s values.
+ * <p><b>May use.</b> {@code v2store}, {@code auth}, {@code model}, {@code failpoint}, {@code backend}, {@code alarm},
+ * {@code cluster}, {@code lease}, {@code mvcc}, {@code apply}, {@code backup}, {@code datadir}, {@code raft}'s model
+ * and state machine, {@code wire}'s values.
  */
 @NullMarked
 package dev.pharos.kvstore.activestore;

@@ -8,8 +8,8 @@
  *
  * <p><b>Thread.</b> The apply thread. Read-only transactions run on any thread, on a published view.
  *
- * <p><b>May use.</b> {@code auth}, {@code model}, {@code validation}, {@code mvcc}, {@code backend}, {@code lease},
- * {@code alarm}, {@code cluster}, {@code failpoint}, {@code raft}'s ports.
+ * <p><b>May use.</b> {@code v2store}, {@code auth}, {@code model}, {@code validation}, {@code mvcc}, {@code backend},
+ * {@code lease}, {@code alarm}, {@code cluster}, {@code failpoint}, {@code raft}'s ports.
  */
 @NullMarked
 package dev.pharos.kvstore.apply;

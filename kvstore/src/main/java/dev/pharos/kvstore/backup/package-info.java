@@ -7,8 +7,8 @@
  *
  * <p><b>Thread.</b> A backup belongs to the thread that created it. The store stays usable in the meantime.
  *
- * <p><b>May use.</b> {@code backend}, {@code mvcc.record}, {@code model}, {@code bbolt}, {@code cluster},
- * {@code raft}'s codec and model, Gson.
+ * <p><b>May use.</b> {@code v2store}, {@code backend}, {@code mvcc.record}, {@code model}, {@code bbolt}, {@code
+ * cluster}, {@code raft}'s codec and model, Gson.
  */
 @NullMarked
 package dev.pharos.kvstore.backup;

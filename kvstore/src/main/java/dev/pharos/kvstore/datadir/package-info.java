@@ -18,8 +18,8 @@
  *
  * <p><b>Thread.</b> The starting thread, except for received files. Snapshots are also imported on the apply thread.
  *
- * <p><b>May use.</b> {@code backend}, {@code mvcc}, {@code cluster}, {@code bbolt}, {@code raft}'s storage, codec and
- * model, {@code wire}'s values.
+ * <p><b>May use.</b> {@code v2store}, {@code backend}, {@code mvcc}, {@code cluster}, {@code bbolt}, {@code raft}'s
+ * storage, codec and model, {@code wire}'s values.
  */
 @NullMarked
 package dev.pharos.kvstore.datadir;

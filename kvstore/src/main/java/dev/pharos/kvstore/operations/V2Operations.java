@@ -3,6 +3,7 @@ package dev.pharos.kvstore.operations;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.v2store.V2Event;
@@ -108,10 +109,10 @@ public final class V2Operations {
         try {
             isFull = quotaBytes > 0 && store().diskBytes() > quotaBytes;
             expireDueNodes();
+        } catch (BackendClosedException closed) {
+            // The member is stopping, or a snapshot has just replaced the store.
         } catch (RuntimeException failure) {
-            if (!timer.isShutdown()) {
-                LOG.log(System.Logger.Level.WARNING, "checking the size and the TTLs of the v2 keys failed", failure);
-            }
+            LOG.log(System.Logger.Level.WARNING, "checking the size and the TTLs of the v2 keys failed", failure);
         }
     }
 

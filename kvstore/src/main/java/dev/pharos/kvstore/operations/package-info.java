@@ -8,8 +8,8 @@
  *
  * <p><b>Thread.</b> Any; nothing blocks. Stages complete on the caller's thread or on threads of the Raft library.
  *
- * <p><b>May use.</b> {@code auth}, {@code validation}, {@code proposal}, {@code apply}, the applied state,
- * {@code raft}'s node and status.
+ * <p><b>May use.</b> {@code v2store}, {@code backend}, {@code auth}, {@code validation}, {@code proposal}, {@code
+ * apply}, the applied state, {@code raft}'s node and status.
  */
 @NullMarked
 package dev.pharos.kvstore.operations;

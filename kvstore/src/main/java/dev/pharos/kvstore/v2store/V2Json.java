@@ -40,7 +40,7 @@ public final class V2Json {
         return text;
     }
 
-    /** @param explanation what to do, in a field that etcd doesn't have; may be empty */
+    /** Writes an error. An explanation that isn't empty goes into a field that etcd doesn't have. */
     public V2Json error(V2Exception error, String explanation) {
         out.append("{\"errorCode\":").append(error.code().number());
         text(",\"message\":", error.code().message());

@@ -8,8 +8,8 @@
  * <p><b>Thread.</b> Thread-safe. Passwords are hashed on the threads {@code password-hash}; the thread {@code jwt}
  * signs tokens and reloads their keys.
  *
- * <p><b>May use.</b> {@code config}, {@code logging}, {@code tls}, {@code http.gateway}, Caffeine, Gson and Bouncy
- * Castle.
+ * <p><b>May use.</b> {@code config}, {@code logging}, {@code tls}, {@code http.exchange}, {@code http.gateway},
+ * Caffeine, Gson and Bouncy Castle.
  */
 @NullMarked
 package dev.pharos.server.auth;

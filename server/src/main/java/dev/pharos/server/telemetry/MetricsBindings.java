@@ -34,6 +34,7 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -92,8 +93,12 @@ public final class MetricsBindings {
                 metrics.raft().readIndexesFailed::increment, metrics.raft().slowReadIndexes::increment);
     }
 
-    /** Opens the audit log, with a metric for its lost records. */
-    public static AuditLog openAuditLog(SecurityOptions.AuditOptions audit, ServerMetrics metrics, ServerLog log) {
+    /** Opens the audit log if there is to be one, with a metric for its lost records. */
+    public static Optional<AuditLog> openAuditLog(ServerOptions options, ServerMetrics metrics, ServerLog log) {
+        return options.security().audit().map(audit -> openAuditLog(audit, metrics, log));
+    }
+
+    private static AuditLog openAuditLog(SecurityOptions.AuditOptions audit, ServerMetrics metrics, ServerLog log) {
         try {
             return new AuditLog(
                     audit.file(),

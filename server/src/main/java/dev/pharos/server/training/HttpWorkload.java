@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Makes the HTTP requests that probes and browsers use. Responses are read but not checked, and failed requests are
- * ignored.
+ * Makes the HTTP requests that probes, browsers and clients of the v2 API use. Responses are read but not checked, and
+ * failed requests are ignored.
  */
 final class HttpWorkload {
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -28,6 +28,11 @@ final class HttpWorkload {
             request(path, "");
         }
         request("/v3/kv/range", RANGE);
+        request("/v2/keys/training", "value=v&ttl=60");
+        for (String path :
+                List.of("/v2/members", "/v2/keys/training", "/v2/keys/training?wait=true&recursive=true&waitIndex=1")) {
+            request(path, "");
+        }
     }
 
     private void request(String path, String body) {

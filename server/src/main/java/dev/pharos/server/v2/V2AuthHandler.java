@@ -154,7 +154,7 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         }
         rejectIf(request.text("password").isEmpty(), 400, "Cannot create user " + name + " with an empty password");
         rejectIf(exists, 409, "User " + name + " already exists.");
-        User user = new User(name, hash(request.text("password")), request.textsOrNull("roles"));
+        User user = new User(name, hash(request.text("password")), request.textsOrNull("roles")).withImpliedRoles();
         store.create(user);
         // etcd answers with 200 if the new user has roles.
         return json(hasRoles ? 200 : 201, user.toJson());

@@ -43,6 +43,8 @@ final class V2KeysHandler implements V2Api.Handler {
 
     @Override
     public void handle(V2Call call, byte[] body) {
+        // A client may send a watch and a write at once. The sooner this is read, the surer the watch sees the write.
+        long index = operations.store().history().index();
         V2KeyRequest request = V2KeyRequest.parse(call.head(), call.exchange().target(), body);
         call.login().requireKey(request, () -> operations.store().find(request.path()));
         if (request.isWrite()) {
@@ -50,7 +52,7 @@ final class V2KeysHandler implements V2Api.Handler {
         } else if (request.fields().getQuorum() && call.head().isGet()) {
             call.await(operations.member().reads().confirm(), confirmed -> read(call, request));
         } else if (request.fields().getWait()) {
-            new WatchResponse(call, request).start();
+            new WatchResponse(call, request, index).start();
         } else {
             read(call, request);
         }
@@ -184,11 +186,11 @@ final class V2KeysHandler implements V2Api.Handler {
         private final V2History.Watch position;
         private boolean isEnded;
 
-        WatchResponse(V2Call call, V2KeyRequest request) {
+        WatchResponse(V2Call call, V2KeyRequest request, long index) {
             this.call = call;
             this.request = request;
             V2Store store = operations.store();
-            long index = store.history().index();
+
             long since = request.fields().getSince();
             long firstIndex = since == 0 ? index + 1 : since < 0 ? Long.MAX_VALUE : since;
             store.statistics().countWatch();

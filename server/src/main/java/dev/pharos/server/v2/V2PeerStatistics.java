@@ -23,11 +23,11 @@ public final class V2PeerStatistics {
     private final Traffic sent = new Traffic();
     private final Traffic received = new Traffic();
     private final Map<Long, Follower> followers = new ConcurrentHashMap<>();
-    private final Supplier<Instant> leaderSince;
+    private volatile Supplier<Instant> leaderSince = () -> start;
 
-    /** @param leaderSince when the current leader became known */
-    public V2PeerStatistics(Supplier<Instant> leaderSince) {
-        this.leaderSince = leaderSince;
+    /** Sets what tells when the current leader became known. */
+    public void setLeaderSince(Supplier<Instant> source) {
+        leaderSince = source;
     }
 
     /** Returns a transport that measures what it passes on. */

@@ -43,12 +43,14 @@ final class V2UserStore {
     /** In these records, a list is null where etcd's JSON has null. */
     record User(String name, String passwordHash, @Nullable List<String> roles) {
 
-        /** The user root always has the role root. */
-        User {
-            List<String> given = Objects.requireNonNullElse(roles, List.of());
-            if (name.equals(ROOT) && !given.contains(ROOT)) {
-                roles = Stream.concat(given.stream(), Stream.of(ROOT)).toList();
-            }
+        /** The user root always has the role root, even after it was revoked. */
+        User withImpliedRoles() {
+            return name.equals(ROOT) && !allRoles().contains(ROOT)
+                    ? new User(
+                            name,
+                            passwordHash,
+                            Stream.concat(allRoles().stream(), Stream.of(ROOT)).toList())
+                    : this;
         }
 
         List<String> allRoles() {
@@ -126,7 +128,7 @@ final class V2UserStore {
 
     private static User user(V2Node node) {
         V2JsonFields json = V2JsonFields.parse(node.value().toByteArray());
-        return new User(node.path().name(), json.text("password"), json.textsOrNull("roles"));
+        return new User(node.path().name(), json.text("password"), json.textsOrNull("roles")).withImpliedRoles();
     }
 
     private static Role role(V2Node node) {
