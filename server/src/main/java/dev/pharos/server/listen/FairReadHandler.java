@@ -33,12 +33,16 @@ final class FairReadHandler extends ChannelDuplexHandler {
     /** A turn with this many cancelled calls and frames that ask for nothing is part of a flood. */
     static final int FLOOD_FRAMES = 16;
 
+    /** So many in a row don't wait for other floods, because normal clients cancel many calls at once, too. */
+    static final int TOLERATED_FLOOD_TURNS = 4;
+
     /** Keeps a client that is disconnected for a flood from starting the next one at once. */
     static final long FLOOD_CLOSE_MILLIS = 500;
 
     /**
      * Gives the floods on all connections of a listener together about a tenth of one processor. A limit for each
-     * connection would multiply with their number. Thread-safe.
+     * connection would multiply with their number. Beyond about 100 connections, each gets a turn per second.
+     * Thread-safe.
      */
     static final class FloodThrottle {
         private static final int PAUSE_FACTOR = 10;
@@ -74,6 +78,7 @@ final class FairReadHandler extends ChannelDuplexHandler {
     private long throttleNanos;
 
     private int wastedFramesInTurn;
+    private int floodTurns;
     private boolean isClosing;
     private long turnStartNanos;
     private boolean turnStarted;
@@ -120,8 +125,9 @@ final class FairReadHandler extends ChannelDuplexHandler {
     }
 
     private void passOn(ChannelHandlerContext ctx) {
-        if (!turnStarted) {
+        if (!turnStarted && !waiting.isEmpty()) {
             turnStarted = true;
+            floodTurns = wastedFramesInTurn >= FLOOD_FRAMES ? floodTurns : 0;
             wastedFramesInTurn = 0;
             turnStartNanos = clock.getAsLong();
         }
@@ -134,7 +140,8 @@ final class FairReadHandler extends ChannelDuplexHandler {
             adaptPieceSize(bytes, now - before);
             before = now;
             if (wastedFramesInTurn >= FLOOD_FRAMES) {
-                throttleNanos = Math.max(throttleNanos, floods.pauseNanos(now - turnStartNanos, now));
+                long pause = floods.pauseNanos(now - turnStartNanos, now);
+                throttleNanos = Math.max(throttleNanos, ++floodTurns > TOLERATED_FLOOD_TURNS ? pause : TURN_NANOS);
             }
             if (isClosing || now - turnStartNanos > TURN_NANOS || throttleNanos > 0 || hasUnreadResponses(ctx)) {
                 pause(ctx);

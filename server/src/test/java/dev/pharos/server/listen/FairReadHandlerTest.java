@@ -94,7 +94,7 @@ final class FairReadHandlerTest {
     }
 
     @Test
-    void floods_on_all_connections_share_a_tenth_of_the_time() {
+    void lasting_floods_on_all_connections_share_a_tenth_of_the_time() {
         wastedFrames = FairReadHandler.FLOOD_FRAMES;
         long turnNanos = 1000 * NANOS_PER_BYTE;
         for (int earlier = 0; earlier < 20; earlier++) {
@@ -102,10 +102,16 @@ final class FairReadHandlerTest {
         }
 
         channel.freezeTime();
+        for (int turn = 0; turn < FairReadHandler.TOLERATED_FLOOD_TURNS; turn++) {
+            channel.writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
+            channel.advanceTimeBy(FairReadHandler.TURN_NANOS + 1, TimeUnit.NANOSECONDS);
+            channel.runPendingTasks();
+            assertThat(channel.config().isAutoRead()).isTrue();
+        }
         channel.writeInbound(Unpooled.wrappedBuffer(new byte[1000]));
 
         assertThat(channel.config().isAutoRead()).isFalse();
-        assertThat(channel.runScheduledPendingTasks()).isBetween(9 * 21 * turnNanos, 10 * 21 * turnNanos);
+        assertThat(channel.runScheduledPendingTasks()).isBetween(9 * 25 * turnNanos, 10 * 25 * turnNanos);
     }
 
     @Test
