@@ -26,6 +26,9 @@ final class RocksOptions implements AutoCloseable {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int WRITE_BUFFERS = 4;
 
+    /** After each range deletion, the next read sorts all that are not flushed yet. */
+    private static final int MAX_RANGE_DELETIONS = 2000;
+
     private final Deque<RocksObject> resources = new ArrayDeque<>();
     private final Cache cache;
     private final DBOptions database;
@@ -82,6 +85,7 @@ final class RocksOptions implements AutoCloseable {
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(writeBufferBytes)
                 .setMaxWriteBufferNumber(WRITE_BUFFERS)
+                .setMemtableMaxRangeDeletions(MAX_RANGE_DELETIONS)
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
     }

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class StagedTree {
 
-    /** A larger directory is removed by a range deletion, which takes no time but slows later reads down a little. */
-    private static final int MAX_SINGLE_DELETIONS = 1000;
+    /**
+     * How much of the content of directories a batch removes node by node, about a thousand short paths. Beyond it,
+     * directories are removed by range deletions, which take no time but slow later reads down a little.
+     */
+    private static final int SINGLE_DELETION_BYTES = 160 * 1024;
 
     private final RowReader rows;
     private final MvccStore batch;
@@ -31,6 +34,8 @@ final class StagedTree {
     private final Map<V2Path, Optional<V2Node>> nodes = new HashMap<>();
 
     private final Set<V2Path> removedRanges = new HashSet<>();
+
+    private int deletionBudget = SINGLE_DELETION_BYTES;
 
     /** No row has an earlier expiration. Scans start here, and so skip the tombstones of all earlier ones. */
     private long firstExpiration;
@@ -80,6 +85,10 @@ final class StagedTree {
         }
     }
 
+    void stageRemoval(byte[] key) {
+        batch.stageRemoval(ColumnFamily.V2, key);
+    }
+
     void stage(byte[] key, byte[] row) {
         batch.stage(ColumnFamily.V2, key, row);
     }
@@ -91,8 +100,11 @@ final class StagedTree {
             return;
         }
         V2Path path = node.path();
-        List<V2Node> content = firstNodesIn(path, MAX_SINGLE_DELETIONS + 1);
-        if (content.size() <= MAX_SINGLE_DELETIONS) {
+        List<V2Node> content = firstNodesIn(path, deletionBudget);
+        int bytes = content.stream().mapToInt(V2Node::sizeBytes).sum();
+        boolean isAffordable = bytes <= deletionBudget;
+        deletionBudget = Math.max(0, deletionBudget - bytes);
+        if (isAffordable) {
             content.forEach(this::removeRow);
         } else {
             batch.stageRangeRemoval(ColumnFamily.V2, V2Rows.nodeKey(path), V2Rows.keyAfter(path));
@@ -102,31 +114,33 @@ final class StagedTree {
     }
 
     private void removeRow(V2Node node) {
-        batch.stageRemoval(ColumnFamily.V2, V2Rows.nodeKey(node.path()));
+        stageRemoval(V2Rows.nodeKey(node.path()));
         removeExpiration(node);
         nodes.put(node.path(), Optional.empty());
     }
 
     private void removeExpiration(V2Node node) {
         if (node.expires()) {
-            batch.stageRemoval(ColumnFamily.V2, V2Rows.expirationKey(node));
+            stageRemoval(V2Rows.expirationKey(node));
         }
     }
 
     /** Scans. */
     boolean isEmpty(V2Path directory) {
-        return firstNodesIn(directory, 1).isEmpty();
+        return firstNodesIn(directory, 0).isEmpty();
     }
 
-    /** Returns nodes at any depth, without their values. */
-    private List<V2Node> firstNodesIn(V2Path directory, int limit) {
+    /** Returns nodes at any depth, without their values, until they take more than the given memory. */
+    private List<V2Node> firstNodesIn(V2Path directory, int maxBytes) {
         List<V2Node> found = new ArrayList<>();
         byte[] head = new byte[V2Rows.NODE_HEAD_BYTES];
         try (BackendCursor row = rows.scan(ColumnFamily.V2, V2Rows.keyAfter(directory))) {
             boolean isOnRow = row.seek(V2Rows.nodeKey(directory.childPrefix()));
-            for (; isOnRow && found.size() < limit; isOnRow = row.next()) {
+            for (int bytes = 0; isOnRow && bytes <= maxBytes; isOnRow = row.next()) {
                 row.copyValueStart(head);
-                found.add(V2Rows.node(V2Rows.pathOfNode(row.key()), ByteBuffer.wrap(head)));
+                V2Node node = V2Rows.node(V2Rows.pathOfNode(row.key()), ByteBuffer.wrap(head));
+                found.add(node);
+                bytes += node.sizeBytes();
             }
         }
         return found;
@@ -142,7 +156,7 @@ final class StagedTree {
                 if (node != null && node.expiration() == V2Rows.timeOfExpiration(key)) {
                     remove.accept(node);
                 } else {
-                    batch.stageRemoval(ColumnFamily.V2, key);
+                    stageRemoval(key);
                 }
             }
             firstExpiration = timeOf(row, isOnRow);
@@ -158,5 +172,6 @@ final class StagedTree {
     void published() {
         nodes.clear();
         removedRanges.clear();
+        deletionBudget = SINGLE_DELETION_BYTES;
     }
 }

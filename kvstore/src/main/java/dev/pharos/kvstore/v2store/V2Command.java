@@ -21,6 +21,7 @@ final class V2Command {
     private static final long MIN_EXPIRATION = 946_684_800_000_000_000L;
 
     private static final int IN_ORDER_DIGITS = 20;
+    private static final int MAX_QUOTED_BYTES = 1024;
 
     private final StagedTree tree;
     private final Request request;
@@ -175,8 +176,7 @@ final class V2Command {
         List<String> differences = new ArrayList<>();
         ByteString expected = request.getPrevValueBytes();
         if (!expected.isEmpty() && !expected.equals(node.value())) {
-            differences.add(
-                    "[" + expected.toStringUtf8() + " != " + node.value().toStringUtf8() + "]");
+            differences.add("[" + quotable(expected) + " != " + quotable(node.value()) + "]");
         }
         if (request.getPrevIndex() != 0 && request.getPrevIndex() != node.modifiedIndex()) {
             differences.add("[" + Long.toUnsignedString(request.getPrevIndex()) + " != " + node.modifiedIndex() + "]");
@@ -185,6 +185,13 @@ final class V2Command {
             throw new V2Exception(Code.COMPARE_FAILED, String.join(" ", differences), index);
         }
         return node;
+    }
+
+    /** Without a limit, short requests could fill the heap with their errors. */
+    private static String quotable(ByteString value) {
+        return value.size() <= MAX_QUOTED_BYTES
+                ? value.toStringUtf8()
+                : value.substring(0, MAX_QUOTED_BYTES).toStringUtf8() + "...";
     }
 
     private V2Event delete() {

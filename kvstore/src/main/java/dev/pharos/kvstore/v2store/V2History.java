@@ -2,6 +2,7 @@ package dev.pharos.kvstore.v2store;
 
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.v2store.V2Exception.Code;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -29,13 +30,19 @@ public final class V2History {
     /** The values of larger events are read from disk when they are needed. */
     private static final int MAX_EVENT_BYTES = 4096;
 
-    /** An event in memory. */
-    record Entry(V2Event event, boolean hasValues) {
+    /**
+     * An event in memory.
+     *
+     * @param fullBytes its size with the values
+     */
+    record Entry(V2Event event, int fullBytes) {
 
         static Entry of(V2Event event) {
-            return event.sizeBytes() <= MAX_EVENT_BYTES
-                    ? new Entry(event, true)
-                    : new Entry(event.withoutValues(), false);
+            return new Entry(event.sizeBytes() <= MAX_EVENT_BYTES ? event : event.withoutValues(), event.sizeBytes());
+        }
+
+        boolean hasValues() {
+            return fullBytes <= MAX_EVENT_BYTES;
         }
     }
 
@@ -67,7 +74,7 @@ public final class V2History {
 
     private final RowReader rows;
     private final ConcurrentNavigableMap<Long, Entry> entries = new ConcurrentSkipListMap<>();
-    private volatile long index;
+    private volatile V2Rows.Counter counter;
 
     /** Events before this index may be missing in {@link #entries}. */
     private volatile long firstRetained;
@@ -81,40 +88,31 @@ public final class V2History {
     private long bytes;
     private boolean isReplaced;
 
-    V2History(RowReader rows, V2Rows.Counter counter) {
+    V2History(RowReader rows, V2Rows.Counter counter, Collection<Entry> stored) {
         this.rows = rows;
-        this.index = counter.index();
-        this.firstRetained = counter.isUsed() ? firstIndex(index) : 0;
-        for (long each = firstRetained; counter.isUsed() && each <= index; each++) {
-            V2Event event = V2Rows.findEvent(rows, each);
-            if (event != null) {
-                add(Entry.of(event));
-            }
-        }
-    }
-
-    static long firstIndex(long lastIndex) {
-        return Math.max(1, lastIndex - LENGTH + 1);
+        this.counter = counter;
+        this.firstRetained = counter.isUsed() ? counter.firstEventIndex() : 0;
+        stored.forEach(this::add);
     }
 
     /** The index of the last change. */
     public long index() {
-        return index;
+        return counter.index();
     }
 
     /** Throws a {@link V2Exception} unless a new watch may start at this index. */
     public void requireAvailable(long wanted) {
-        if (wanted < firstIndex(index)) {
+        if (wanted < counter.firstEventIndex()) {
             throw cleared(wanted);
         }
     }
 
     private V2Exception cleared(long wanted) {
-        long last = index;
+        V2Rows.Counter current = counter;
         return new V2Exception(
                 Code.HISTORY_CLEARED,
-                "the requested history has been cleared [" + firstIndex(last) + "/" + wanted + "]",
-                last);
+                "the requested history has been cleared [" + current.firstEventIndex() + "/" + wanted + "]",
+                current.index());
     }
 
     /**
@@ -153,7 +151,7 @@ public final class V2History {
 
     /** Returns the first match, or moves the watch to the end. */
     private @Nullable Entry scan(Watch watch) {
-        long last = index;
+        long last = index();
         Entry match = null;
         Iterator<Entry> later = entries.tailMap(watch.nextIndex).values().iterator();
         while (match == null && later.hasNext()) {
@@ -187,15 +185,19 @@ public final class V2History {
         });
     }
 
-    synchronized void append(List<Entry> published, long newIndex) {
+    synchronized void append(List<Entry> published, V2Rows.Counter newCounter) {
+        if (newCounter.index() < index()) {
+            // Only before the first write, see V2Store. Watches must not wait for the index that it had.
+            waiting.values().forEach(watches -> watches.forEach(watch -> watch.nextIndex = newCounter.index() + 1));
+        }
         for (Entry entry : published) {
             add(entry);
             if (!waiting.isEmpty()) {
                 wakeWatchesOf(entry.event());
             }
         }
-        index = newIndex;
-        while (bytes > RETAINED_BYTES && entries.firstKey() < firstIndex(newIndex)) {
+        counter = newCounter;
+        while (bytes > RETAINED_BYTES && entries.firstKey() < newCounter.firstEventIndex()) {
             firstRetained = entries.firstKey() + 1;
             bytes -= entries.pollFirstEntry().getValue().event().sizeBytes();
         }
@@ -238,7 +240,7 @@ public final class V2History {
     /** Wakes all watches, so that they continue in the history of the store that has replaced this one. */
     public synchronized void markReplaced() {
         isReplaced = true;
-        waiting.values().forEach(watches -> watches.forEach(watch -> wake(watch, index + 1)));
+        waiting.values().forEach(watches -> watches.forEach(watch -> wake(watch, index() + 1)));
         waiting.clear();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * h SLOT        an event of the history, in the slot of its index modulo 1,000
- * i             the index, and whether a client has ever changed the tree
+ * i             the index, whether a client has ever changed the tree, and where a shortened history starts
  * n PATH        a node: kind, created index, modified index, expiration, value
  * x TIME PATH   the size of a node that expires at this time; may outlive the node
  * </pre>
@@ -47,20 +47,32 @@ final class V2Rows {
     private static final byte EVENT = 'h';
     private static final byte EXPIRATION = 'x';
 
-    /** The content of the row {@link #INDEX}. */
-    record Counter(long index, boolean isUsed) {
+    /**
+     * The content of the row {@link #INDEX}.
+     *
+     * @param historyStart events before this index are gone, even if they would be among the last 1,000
+     */
+    record Counter(long index, boolean isUsed, long historyStart) {
+
+        /** The oldest index at which a watch may start. */
+        long firstEventIndex() {
+            return Math.max(Math.max(1, historyStart), index - V2History.LENGTH + 1);
+        }
 
         static Counter read(RowReader rows) {
             byte[] row = rows.get(ColumnFamily.V2, INDEX);
-            return row == null
-                    ? new Counter(0, false)
-                    : new Counter(ByteBuffer.wrap(row).getLong(), row[Long.BYTES] != 0);
+            if (row == null) {
+                return new Counter(0, false, 0);
+            }
+            ByteBuffer fields = ByteBuffer.wrap(row);
+            return new Counter(fields.getLong(), fields.get() != 0, fields.getLong());
         }
 
         byte[] toRow() {
-            return ByteBuffer.allocate(Long.BYTES + 1)
+            return ByteBuffer.allocate(2 * Long.BYTES + 1)
                     .putLong(index)
                     .put((byte) (isUsed ? 1 : 0))
+                    .putLong(historyStart)
                     .array();
         }
     }
@@ -162,7 +174,7 @@ final class V2Rows {
         return new V2Path(new String(key, 1 + Long.BYTES, key.length - 1 - Long.BYTES, ISO_8859_1));
     }
 
-    private static byte[] eventKey(long index) {
+    static byte[] eventKey(long index) {
         int slot = (int) (index % V2History.LENGTH);
         return new byte[] {EVENT, (byte) (slot >> 8), (byte) slot};
     }

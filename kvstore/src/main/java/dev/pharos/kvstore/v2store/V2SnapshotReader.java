@@ -33,6 +33,7 @@ public final class V2SnapshotReader {
     private final Backend backend;
     private final RowBatch batch;
     private long index;
+    private long historyStart;
     private boolean isUsed;
 
     /** The fields of a node that have been read so far. */
@@ -64,7 +65,7 @@ public final class V2SnapshotReader {
 
     private void readStore() throws IOException {
         readObject();
-        put(V2Rows.INDEX, new V2Rows.Counter(index, isUsed).toRow());
+        put(V2Rows.INDEX, new V2Rows.Counter(index, isUsed, historyStart).toRow());
         backend.write(batch);
     }
 
@@ -75,6 +76,7 @@ public final class V2SnapshotReader {
                 case "Root" -> readTree();
                 case "CurrentIndex" -> index = in.nextLong();
                 case "WatcherHub", "EventHistory", "Queue" -> readObject();
+                case "StartIndex" -> historyStart = in.nextLong();
                 case "Events" -> readEvents();
                 default -> in.skipValue();
             }

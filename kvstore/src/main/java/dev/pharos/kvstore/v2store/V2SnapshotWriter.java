@@ -17,6 +17,7 @@ import java.util.Deque;
 public final class V2SnapshotWriter {
 
     private static final int PAGE_BYTES = 1 << 20;
+    private static final int HISTORY_OVERHEAD_BYTES = 8 * V2History.LENGTH;
 
     private final RowReader rows;
     private final int maxBytes;
@@ -39,14 +40,14 @@ public final class V2SnapshotWriter {
     }
 
     private void writeStore(ClusterState cluster) {
-        long index = V2Rows.Counter.read(rows).index();
+        V2Rows.Counter counter = V2Rows.Counter.read(rows);
         write("{\"Root\":" + fields(V2Node.directory(V2Path.ROOT, 0)) + "{\"0\":");
         write(V2MembershipJson.clusterDirectory(cluster).toString());
         writeTree(V2Path.KEYS);
         writeTree(V2Path.AUTH);
         write("}},\"WatcherHub\":{\"EventHistory\":");
-        writeHistory(index);
-        write("},\"CurrentIndex\":" + index + ",\"CurrentVersion\":2}");
+        writeHistory(counter);
+        write("},\"CurrentIndex\":" + counter.index() + ",\"CurrentVersion\":2}");
     }
 
     private void writeTree(V2Path top) {
@@ -90,18 +91,34 @@ public final class V2SnapshotWriter {
     }
 
     /** etcd finds an event by its distance from the first one, so every index needs one. */
-    private void writeHistory(long lastIndex) {
-        long firstIndex = V2History.firstIndex(lastIndex);
+    private void writeHistory(V2Rows.Counter counter) {
+        long lastIndex = counter.index();
+        long firstIndex = firstIndexThatFits(counter);
         long size = lastIndex - firstIndex + 1;
-        V2Json json = new V2Json(V2Path::toBytes);
+
         write("{\"Queue\":{\"Events\":[");
         for (long index = firstIndex; index < firstIndex + V2History.LENGTH; index++) {
             write(index == firstIndex ? "" : ",");
-            write(index > lastIndex ? "null" : json.event(eventAt(index)).take());
+            write(index > lastIndex ? "null" : eventJson(index));
         }
         write("],\"Size\":" + size + ",\"Front\":0,\"Back\":" + size % V2History.LENGTH);
         write(",\"Capacity\":" + V2History.LENGTH + "},\"StartIndex\":" + firstIndex);
         write(",\"LastIndex\":" + lastIndex + "}");
+    }
+
+    /** A shorter history only makes watchers read their keys again, so it never prevents a snapshot. */
+    private long firstIndexThatFits(V2Rows.Counter counter) {
+        long room = (long) maxBytes - out.size() - HISTORY_OVERHEAD_BYTES;
+        long first = counter.index() + 1;
+        while (first > counter.firstEventIndex()
+                && (room -= eventJson(first - 1).getBytes(UTF_8).length) >= 0) {
+            first--;
+        }
+        return first;
+    }
+
+    private String eventJson(long index) {
+        return new V2Json(V2Path::toBytes).event(eventAt(index)).take();
     }
 
     /** A change that watchers don't see is written as one of the cluster's directory, which no client can watch. */
@@ -115,9 +132,8 @@ public final class V2SnapshotWriter {
     private void write(String text) {
         byte[] bytes = text.getBytes(UTF_8);
         if (out.size() + (long) bytes.length > maxBytes) {
-            throw new IllegalStateException(
-                    "the v2 keys don't fit into a snapshot for etcd 3.4 or 3.5, which may have " + (maxBytes >> 20)
-                            + " MiB here; remove v2 keys, or raise PHAROS_HEAP to 1g for etcd's limit of 64");
+            throw new IllegalStateException("the v2 keys don't fit into a snapshot for etcd 3.4 or 3.5, which may have "
+                    + (maxBytes >> 20) + " MiB here; remove v2 keys, or raise PHAROS_HEAP");
         }
         out.write(bytes, 0, bytes.length);
     }

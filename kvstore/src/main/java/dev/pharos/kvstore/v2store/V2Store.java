@@ -16,7 +16,9 @@ import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ public final class V2Store {
     private static final int MAX_EXPIRED_NODES = 500;
 
     private static final int MAX_EXPIRED_BYTES = 4 << 20;
+
+    /** The history is outside the quota, because only further writes remove its events. */
+    private static final long MAX_HISTORY_BYTES = 64 << 20;
 
     /**
      * The result of a read.
@@ -53,6 +58,8 @@ public final class V2Store {
     private final StagedTree tree;
 
     private final List<V2History.Entry> stagedEvents = new ArrayList<>();
+    private final Deque<V2History.Entry> storedEvents = new ArrayDeque<>();
+    private long storedEventBytes;
     private Counter counter;
     private Counter storedCounter;
     private boolean hasAuthChanged;
@@ -69,7 +76,14 @@ public final class V2Store {
             derived.put(ColumnFamily.V2, V2Rows.INDEX, counter.toRow());
             backend.write(derived);
         }
-        this.history = new V2History(backend, counter);
+        for (long index = counter.firstEventIndex(); counter.isUsed() && index <= counter.index(); index++) {
+            V2Event event = V2Rows.findEvent(backend, index);
+            if (event != null) {
+                storedEvents.add(V2History.Entry.of(event));
+                storedEventBytes += event.sizeBytes();
+            }
+        }
+        this.history = new V2History(backend, counter, storedEvents);
         this.publishedIndex = counter.index();
         this.writtenIndex = counter.index();
         this.isAuthEnabled = readAuthEnabled();
@@ -108,13 +122,13 @@ public final class V2Store {
      */
     private static Counter following(Counter counter, ClusterState cluster, int writes) {
         if (counter.isUsed() || isSharedWithEtcd(cluster.version())) {
-            return new Counter(counter.index() + writes, counter.isUsed());
+            return new Counter(counter.index() + writes, counter.isUsed(), counter.historyStart());
         }
         long started = cluster.members().values().stream()
                 .filter(ClusterMember::hasStarted)
                 .count();
         return new Counter(
-                1 + cluster.members().size() + started + 4L * cluster.removed().size(), false);
+                1 + cluster.members().size() + started + 4L * cluster.removed().size(), false, 0);
     }
 
     /** Whether the batch must be published before a request is applied, because the request scans rows. */
@@ -146,13 +160,33 @@ public final class V2Store {
     }
 
     private void record(V2Event event, boolean isSilent) {
-        counter = new Counter(event.index(), true);
+        counter = new Counter(event.index(), true, counter.historyStart());
         lastEvent = event;
         hasAuthChanged |= !event.node().path().isBelow(V2Path.KEYS);
         statistics.writes().countSuccess(event.action());
         if (!isSilent) {
+            V2History.Entry entry = V2History.Entry.of(event);
+            makeRoomFor(entry);
             V2Rows.write(event, tree::stage);
-            stagedEvents.add(V2History.Entry.of(event));
+            storedEvents.add(entry);
+            stagedEvents.add(entry);
+        }
+    }
+
+    /** Removes the events that are too old for the history, or that make it too large. */
+    private void makeRoomFor(V2History.Entry entry) {
+        storedEventBytes += entry.fullBytes();
+        while (!storedEvents.isEmpty()
+                && (storedEventBytes > MAX_HISTORY_BYTES
+                        || storedEvents.element().event().index() < counter.firstEventIndex())) {
+            V2History.Entry oldest = storedEvents.remove();
+            long index = oldest.event().index();
+            storedEventBytes -= oldest.fullBytes();
+            counter = new Counter(counter.index(), true, Math.max(counter.historyStart(), index + 1));
+            boolean isOverwritten = index + V2History.LENGTH == counter.index();
+            if (!isOverwritten) {
+                tree.stageRemoval(V2Rows.eventKey(index));
+            }
         }
     }
 
@@ -175,7 +209,7 @@ public final class V2Store {
         publishedFirstExpiration = tree.firstExpiration();
         if (publishedIndex != counter.index() || !stagedEvents.isEmpty()) {
             publishedIndex = counter.index();
-            history.append(stagedEvents, counter.index());
+            history.append(stagedEvents, counter);
             stagedEvents.clear();
         }
     }

@@ -178,6 +178,38 @@ class V2StoreTest {
     }
 
     @Test
+    void an_entry_that_expires_many_directories_stages_few_rows() {
+        machine.applyV2(IntStream.range(0, 200)
+                .boxed()
+                .flatMap(i -> Stream.of(
+                        request("PUT", "/d" + i + "/long-name".repeat(100)),
+                        request("PUT", "/d" + i).setPrevExist(true).setExpiration(TIME + i)))
+                .toList());
+
+        store().apply(sync(TIME + 200).build());
+
+        assertThat(machine.store().stagedBytes()).isLessThan(1 << 20);
+        machine.begin();
+        assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void large_values_shorten_the_history_on_disk_and_in_the_json_for_etcd() {
+        String value = "v".repeat(1 << 20);
+        IntStream.range(0, 40).forEach(i -> apply(request("PUT", "/k").setVal(value)));
+        machine.restart();
+        long last = store().index();
+
+        store().history().requireAvailable(last - 30);
+        assertThatThrownBy(() -> store().history().requireAvailable(last - 31)).isInstanceOf(V2Exception.class);
+        assertThat(machine.rows().keySet().stream().filter(key -> key.startsWith("V2/68")))
+                .hasSize(31);
+        byte[] json = V2SnapshotWriter.json(
+                machine.backend(), machine.parts().cluster().state(), 6 << 20);
+        assertThat(withoutTtls(json).substring(json.length - 200)).contains("\"StartIndex\":" + (last - 1) + ",");
+    }
+
+    @Test
     void the_last_thousand_changes_can_be_watched_after_a_restart() {
         putKeys("/k", 1100, TIME);
         machine.restart();
@@ -223,7 +255,7 @@ class V2StoreTest {
             assertThat(withoutTtls(V2SnapshotWriter.json(copy, cluster, 1 << 20)))
                     .isEqualTo(withoutTtls(json));
         }
-        assertThatThrownBy(() -> V2SnapshotWriter.json(machine.backend(), cluster, json.length - 1))
+        assertThatThrownBy(() -> V2SnapshotWriter.json(machine.backend(), cluster, 5000))
                 .hasMessageContaining("PHAROS_HEAP");
     }
 

@@ -7,7 +7,6 @@ package dev.pharos.server.receive;
  * @param budget for incomplete messages of all members
  */
 public record ReceiveLimits(int maxMessageBytes, ReceiveBudget budget) {
-    private static final int ETCD_SNAPSHOT_HEADER_BYTES = 64 << 20;
 
     public static ReceiveLimits of(int maxMessageBytes, long budgetBytes) {
         return new ReceiveLimits(maxMessageBytes, new ReceiveBudget(budgetBytes));
@@ -15,6 +14,6 @@ public record ReceiveLimits(int maxMessageBytes, ReceiveBudget budget) {
 
     /** The limit for the message in front of a snapshot, in which etcd 3.4 and 3.5 send all their v2 keys. */
     public int maxSnapshotHeaderBytes() {
-        return Math.min(ETCD_SNAPSHOT_HEADER_BYTES, maxMessageBytes / 2);
+        return maxMessageBytes / 2;
     }
 }

@@ -61,7 +61,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
     public V2Api(Context context) {
         V2UserStore users = new V2UserStore(context.keys());
         V2MembersHandler members = new V2MembersHandler(context.keys().member(), context.cluster());
-        this.keys = new V2KeysHandler(context.keys(), context.readers());
+        this.keys = new V2KeysHandler(context.keys(), context.readers(), context.responseBytes() / 2);
         this.auth = new V2AuthHandler(users, context.authenticator());
         V2StatsHandler stats = new V2StatsHandler(context.keys(), context.peers(), this::watchCount);
         int maxFormBytes =

@@ -1,7 +1,5 @@
 package dev.pharos.server.v2;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -9,6 +7,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Exception.Code;
 import dev.pharos.kvstore.v2store.V2Json;
+import dev.pharos.kvstore.v2store.V2Listing.Scope;
 import dev.pharos.server.http.exchange.BodyAggregator;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.HttpServerExchange;
@@ -34,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +61,8 @@ final class V2Call extends BodyAggregator {
     private Runnable onDisconnect = () -> {};
     private boolean isDisconnected;
     private long index;
+    private @Nullable ByteString key;
+    private boolean isRecursive;
 
     private V2Call(HttpServerExchange exchange, V2Api.Route route, Shared shared) {
         super(exchange, route.maxBodyBytes());
@@ -170,6 +172,12 @@ final class V2Call extends BodyAggregator {
                 exchange.executor());
     }
 
+    /** Sets the key for the audit log. The URL may spell it in a way that hides it. */
+    void setKey(ByteString cleaned, Scope scope) {
+        key = cleaned.isEmpty() ? ByteString.copyFromUtf8("/") : cleaned;
+        isRecursive = scope != Scope.CHILDREN;
+    }
+
     /** Sets the index of the store that the response refers to. */
     void setIndex(long storeIndex) {
         index = storeIndex;
@@ -272,13 +280,21 @@ final class V2Call extends BodyAggregator {
     private void audit(int status) {
         shared.auditLog().ifPresent(log -> {
             String user = login == null ? "" : login.user();
-            String subject = head().path().substring(route.path().length());
+            ByteString subject = key != null
+                    ? key
+                    : ByteString.copyFromUtf8(
+                            pathBelowRoute().stream().map(name -> "/" + name).collect(Collectors.joining()));
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("user", user);
             record.put("certificate", login == null ? "" : login.commonName());
             record.put("address", JsonGateway.addressText(exchange.remoteAddress()));
             record.put("call", head().method() + " " + route.path());
-            record.put("keys", subject.isEmpty() ? "" : List.of(shortened(subject)));
+            record.put(
+                    "keys",
+                    subject.isEmpty()
+                            ? ""
+                            : List.of(KeyRange.from(subject, ByteString.EMPTY).toShortString()));
+            record.put("details", isRecursive ? Map.of("recursive", true) : "");
             record.put("index", index);
             record.put("result", status < 400 ? "OK" : "HTTP " + status);
             record.values().removeAll(List.of("", 0L));
@@ -288,9 +304,5 @@ final class V2Call extends BodyAggregator {
                 log.write(record);
             }
         });
-    }
-
-    private static String shortened(String path) {
-        return KeyRange.from(ByteString.copyFrom(path, UTF_8), ByteString.EMPTY).toShortString();
     }
 }

@@ -27,8 +27,12 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
 
     static final String PATH = "/v2/keys";
 
-    /** A write creates a row for each missing directory, with its whole path. */
-    private static final int MAX_DEPTH = 128;
+    private static final int MAX_KEY_BYTES = 4096;
+
+    /**
+     * For the length of a key times its depth: a write creates a row for each missing directory, with its whole path.
+     */
+    private static final int MAX_PATH_BYTES = 128 * 1024;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
     private static final String FORM_TYPE = "application/x-www-form-urlencoded";
@@ -49,8 +53,12 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
         form.add(url, question + 1);
         ByteString key = Form.decode(url, 0, question, '+').substring(PATH.length());
         V2Path path = V2Path.KEYS.resolve(key);
-        if (path.depth() > MAX_DEPTH + 1) {
-            throw new V2Exception(Code.INVALID_FIELD, "a key may have " + MAX_DEPTH + " components at most");
+        long length = path.toKey().size();
+        if (length > MAX_KEY_BYTES || length * (path.depth() - 1) > MAX_PATH_BYTES) {
+            throw new V2Exception(
+                    Code.INVALID_FIELD,
+                    "the key is too long: it may have " + MAX_KEY_BYTES
+                            + " bytes, and its bytes times its components may be " + MAX_PATH_BYTES);
         }
         Request.Builder fields = Request.newBuilder().setMethod(head.method()).setPathBytes(path.toBytes());
         readOptions(form, fields);

@@ -1,6 +1,7 @@
 package dev.pharos.server.v2;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.v2store.V2Event;
 import dev.pharos.kvstore.v2store.V2Exception;
@@ -11,14 +12,19 @@ import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.kvstore.v2store.V2Store.Found;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
+import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.v2.V2Authorizer.DeniedException;
+import dev.pharos.wire.error.EtcdError;
 import io.netty.buffer.Unpooled;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles {@code /v2/keys}: writes, reads, listings and watches. Thread-safe. */
@@ -26,17 +32,27 @@ final class V2KeysHandler implements V2Api.Handler {
 
     private static final int PAGE_BYTES = 64 * 1024;
 
-    private record EncodedEvent(V2Event event, ByteString json) {}
+    private record EncodedEvent(long index, boolean isCreation, ByteString json) {
+
+        static EncodedEvent of(V2Event event, V2Json json) {
+            return new EncodedEvent(event.index(), event.isCreation(), ByteString.copyFromUtf8(json.take()));
+        }
+    }
+
+    private record SharedEncoding(long index, CompletableFuture<EncodedEvent> result) {}
 
     private final V2Operations operations;
     private final Executor readers;
+    private final Semaphore eventBytes;
     private final Set<WatchResponse> watches = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     /** All watchers of a key ask for the same event at about the same time. */
-    private volatile @Nullable EncodedEvent lastEncoded;
+    private volatile @Nullable SharedEncoding lastEncoded;
 
-    V2KeysHandler(V2Operations operations, Executor readers) {
+    /** @param maxEventBytes the memory for events that wait to be encoded */
+    V2KeysHandler(V2Operations operations, Executor readers, long maxEventBytes) {
+        this.eventBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, maxEventBytes));
         this.operations = operations;
         this.readers = readers;
     }
@@ -46,6 +62,7 @@ final class V2KeysHandler implements V2Api.Handler {
         // A client may send a watch and a write at once. The sooner this is read, the surer the watch sees the write.
         long index = operations.store().history().index();
         V2KeyRequest request = V2KeyRequest.parse(call.head(), call.exchange().target(), body);
+        call.setKey(request.path().toKey(), request.scope());
         call.login().requireKey(request, () -> operations.store().find(request.path()));
         if (request.isWrite()) {
             write(call, request);
@@ -60,12 +77,49 @@ final class V2KeysHandler implements V2Api.Handler {
 
     private void write(V2Call call, V2KeyRequest request) {
         boolean omitsNodes = request.omitsNodes();
-        call.await(operations.write(request.fields().toBuilder()), event -> {
-            V2Json json =
-                    omitsNodes && !event.action().isRemoval() ? new V2Json().action(event) : new V2Json().event(event);
+        CompletableFuture<EncodedEvent> response = operations
+                .write(request.fields().toBuilder())
+                .thenCompose(event -> omitsNodes && !event.action().isRemoval()
+                        ? CompletableFuture.completedFuture(EncodedEvent.of(event, new V2Json().action(event)))
+                        : encode(event, call));
+        call.await(response, event -> {
             setIndexes(call, event.index());
-            call.respond(event.isCreation() ? 201 : 200, json.take());
+            call.respond(json(event.isCreation() ? 201 : 200, event.json()));
         });
+    }
+
+    /**
+     * Encodes an event; any thread. A short request can have a long result, so large events wait for their turn only as
+     * far as there is memory for them.
+     */
+    private CompletableFuture<EncodedEvent> encode(V2Event event, V2Call call) {
+        int bytes = event.sizeBytes();
+        Supplier<EncodedEvent> encoding = () -> EncodedEvent.of(event, new V2Json().event(event));
+        if (bytes <= ReceiveBudget.UNCOUNTED_BYTES) {
+            return CompletableFuture.completedFuture(encoding.get());
+        }
+        if (!eventBytes.tryAcquire(bytes)) {
+            return CompletableFuture.failedFuture(responseDropped());
+        }
+        try {
+            Executor loop = call.exchange().executor();
+            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers : loop)
+                    .whenCompleteAsync((encoded, failure) -> eventBytes.release(bytes), loop);
+        } catch (RejectedExecutionException overloaded) {
+            eventBytes.release(bytes);
+            return CompletableFuture.failedFuture(responseDropped());
+        }
+    }
+
+    /** A timeout tells clients that the outcome is unknown, so they don't simply repeat the write. */
+    private static RequestRejectedException responseDropped() {
+        return new RequestRejectedException(
+                EtcdError.TIMEOUT, "the write was applied, but too many large responses are waiting to send this one");
+    }
+
+    private static CompleteHttpResponse json(int status, ByteString body) {
+        return CompleteHttpResponse.of(
+                status, CompleteHttpResponse.JSON, Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer()));
     }
 
     private void setIndexes(V2Call call, long storeIndex) {
@@ -87,7 +141,8 @@ final class V2KeysHandler implements V2Api.Handler {
         store.statistics().reads().countSuccess(request.scope());
         // A key may have become a directory since the first check.
         call.login().requireKey(request, () -> Optional.of(found.node()));
-        if (found.node().isDirectory() && call.head().isGet()) {
+        if (found.node().value().size() > PAGE_BYTES
+                || (found.node().isDirectory() && call.head().isGet())) {
             new ListingResponse(call, request).sendNextPage();
         } else {
             setIndexes(call, found.index());
@@ -106,7 +161,10 @@ final class V2KeysHandler implements V2Api.Handler {
         watches.forEach(watch -> watch.call.exchange().executor().execute(watch::end));
     }
 
-    /** Sends a directory page by page, as fast as the client reads. The loop and a reader thread own it in turns. */
+    /**
+     * Sends a large value, or a directory page by page, as fast as the client reads. The loop and a reader thread own
+     * it in turns.
+     */
     private final class ListingResponse {
         private final V2Call call;
         private final V2KeyRequest request;
@@ -114,7 +172,7 @@ final class V2KeysHandler implements V2Api.Handler {
         private final long now = V2Store.now();
         private @Nullable V2Listing listing;
 
-        private record Page(ByteString json, Found directory, boolean isLast) {}
+        private record Page(ByteString json, Found found, boolean isLast) {}
 
         ListingResponse(V2Call call, V2KeyRequest request) {
             this.call = call;
@@ -156,12 +214,9 @@ final class V2KeysHandler implements V2Api.Handler {
 
         private void send(Page page) {
             if (!call.exchange().hasBegun()) {
-                setIndexes(call, page.directory().index());
+                setIndexes(call, page.found().index());
                 if (page.isLast()) {
-                    call.respond(CompleteHttpResponse.of(
-                            200,
-                            CompleteHttpResponse.JSON,
-                            Unpooled.wrappedBuffer(page.json().asReadOnlyByteBuffer())));
+                    call.respond(json(200, page.json()));
                     return;
                 }
                 call.startResponse();
@@ -235,13 +290,23 @@ final class V2KeysHandler implements V2Api.Handler {
                             request,
                             () -> Optional.of(event.node())
                                     .filter(node -> node.path().equals(request.path())));
-            EncodedEvent encoded = lastEncoded;
-            if (encoded == null || !encoded.event().equals(event)) {
-                encoded = new EncodedEvent(
-                        event, ByteString.copyFromUtf8(new V2Json().event(event).take()));
-                lastEncoded = encoded;
+            SharedEncoding shared = lastEncoded;
+            if (shared == null
+                    || shared.index() != event.index()
+                    || shared.result().isCompletedExceptionally()) {
+                shared = new SharedEncoding(event.index(), encode(event, call));
+                lastEncoded = shared;
             }
-            call.write(encoded.json(), request.fields().getStream() ? this::poll : this::end);
+            Future<?> unused = shared.result()
+                    .whenCompleteAsync(
+                            (encoded, failure) -> {
+                                if (failure == null) {
+                                    call.write(encoded.json(), request.fields().getStream() ? this::poll : this::end);
+                                } else {
+                                    end();
+                                }
+                            },
+                            call.exchange().executor());
         }
 
         void end() {

@@ -124,6 +124,15 @@ enum HttpAttack implements Attack {
         target.clients(200, socket -> say(socket, v2Get("large/0").repeat(8)));
     })),
 
+    /** Short writes of the v2 API whose results contain a large value. */
+    V2_WRITES_WITH_LARGE_RESULTS(target -> target.clients(1, writer -> {
+        String form = "value=" + "v".repeat(1_400_000);
+        say(writer, v2Put("big?noValueOnSuccess=true", form.length()) + form);
+        SocketIo.readHead(writer);
+        target.clients(300, socket -> say(socket, v2Put("big?prevValue=other", 0)));
+        target.clients(300, socket -> say(socket, v2Put("big?refresh=true&ttl=600", 0)));
+    })),
+
     /** Requests that arrive one byte at a time, with pauses. */
     SLOW_HEADS(target -> target.clients(600, socket -> {
         for (String next = "GET /"; !target.isOver(); next = "x") {

@@ -122,14 +122,15 @@ class V2SecurityTest {
     @Test
     void requests_are_audited_without_their_values() throws Exception {
         start();
-        long index = app.put("/keys/app/k?value=in-the-url", "").ok().index();
+        long index =
+                app.put("/keys/decoy/%2E%2E/app/k?value=in-the-url", "").ok().index();
         app.put("/keys/other", "value=in-the-body");
         cluster.close();
 
         assertThat(Files.readString(folder.resolve("audit.log")))
                 .containsPattern("\"user\":\"app\".*\"PUT /v2/keys\".*/app/k.*\"index\":" + index + ".*\"OK\"")
                 .containsPattern("\"user\":\"app\".*/other.*\"HTTP 401\"")
-                .doesNotContain("in-the", "secret-of");
+                .doesNotContain("decoy", "in-the", "secret-of");
     }
 
     @Test

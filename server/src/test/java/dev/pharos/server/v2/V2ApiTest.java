@@ -128,7 +128,9 @@ class V2ApiTest {
 
         assertThat(v2.put("/keys/k", "value=" + "v".repeat(11_000)).body()).contains("request is too large");
         assertThat(v2.put("/keys/k", "value=" + "v".repeat(31_000)).body()).contains("30000 bytes at most");
-        assertThat(v2.put("/keys" + "/d".repeat(129), "").body()).contains("128 components at most");
+        v2.put("/keys" + "/d".repeat(256), "").ok();
+        assertThat(v2.put("/keys" + "/d".repeat(257), "").body()).contains("the key is too long");
+        assertThat(v2.put("/keys/" + "k".repeat(4096), "").body()).contains("the key is too long");
         assertThat(v2.put("/keys/k", "ttl=18446744073709551615").body()).contains("\"expiration\":\"2262-");
         assertThat(v2.put("/keys//x/%2E%2E/%2E%2E/2/enabled", "value=true").body())
                 .contains("\"key\":\"/2/enabled\"");
