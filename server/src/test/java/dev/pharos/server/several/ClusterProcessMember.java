@@ -197,6 +197,13 @@ final class ClusterProcessMember implements AutoCloseable {
                 .getMembersList();
     }
 
+    List<dev.pharos.wire.proto.etcdserverpb.Member> membersLocally() {
+        return connection
+                .cluster()
+                .memberList(MemberListRequest.getDefaultInstance())
+                .getMembersList();
+    }
+
     /** Puts a key and returns the revision. */
     long put(String key, String value) {
         return connection.kv().put(pair(key, value)).getHeader().getRevision();

@@ -92,7 +92,13 @@ final class ProcessCluster implements AutoCloseable {
     /** Starts a member that was added to the member list. */
     void start(ClusterProcessMember added) {
         Await.until("a version of the cluster", () -> PeerPage.knowsVersion(leader().peerUrl()));
-        String listed = leader().members().stream()
+        // A sole member that has added a second voter has no quorum until that one runs.
+        String listed = Await.until(
+                        "the leader lists " + added,
+                        () -> leader().membersLocally(),
+                        all -> all.stream()
+                                .anyMatch(each -> each.getPeerURLsList().contains(added.peerUrl())))
+                .stream()
                 .flatMap(each -> each.getPeerURLsList().stream()
                         .map(url -> (each.getName().isEmpty() ? added.name() : each.getName()) + "=" + url))
                 .collect(Collectors.joining(","));
