@@ -223,9 +223,12 @@ final class V2Authorizer {
         }
     }
 
-    private static void denyUnless(boolean isAllowed) {
+    private void denyUnless(boolean isAllowed) {
         if (!isAllowed) {
-            throw new DeniedException("");
+            throw new DeniedException(
+                    member.auth().isEnabled()
+                            ? "the v2 API has users of its own enabled, so those of v3 don't apply"
+                            : "");
         }
     }
 
