@@ -149,6 +149,18 @@ final class MigrateV2Test {
                 .isEqualTo("3 v2 keys: 0 written to /v2/, 3 unchanged, 1 deleted\n");
         assertThat(v3Keys())
                 .isEqualTo(Map.of("/v2-neighbour", "0", "/v2/same", "1", "/v2/changed", "2", "/v2/permanent", "1"));
+
+        cluster.put("/_h/kept", "value=1");
+        cluster.put("/_h/removed", "value=1");
+        cluster.put("/_h/_inner/kept", "value=1");
+        run("migrate-v2 --prefix /v2 --hidden /_h,/_h/_inner");
+        cluster.delete("/_h/removed");
+        String advice = " v3 keys with hidden names, such as /v2/_h/_inner/kept; to compare it with v2, add"
+                + " --hidden /_h/_inner\n";
+        assertThat(run("migrate-v2 --prefix /v2").err()).isEqualTo("kept 3" + advice);
+        assertThat(run("migrate-v2 --prefix /v2 --prune").out()).endsWith(" 0 deleted\n");
+        assertThat(run("migrate-v2 --prefix /v2 --prune --hidden /_h").err()).isEqualTo("kept 1" + advice);
+        assertThat(v3Keys()).containsKeys("/v2/_h/kept", "/v2/_h/_inner/kept").doesNotContainKey("/v2/_h/removed");
     }
 
     @Test

@@ -197,12 +197,19 @@ final class MigrationTarget {
         deleted = 0;
     }
 
-    /** Ends a comparison of all keys: prunes, writes what is queued, and prints the counts. */
-    void finishComparison(long listedKeys) throws InterruptedException {
-        List<String> foreign = copies.entrySet().stream()
-                .filter(copy -> copy.getValue().round() == FOREIGN)
-                .map(Map.Entry::getKey)
-                .toList();
+    /**
+     * Ends a comparison of all keys: prunes, writes what is queued, and prints the counts.
+     *
+     * @param trees what was listed; v2 may still have a key outside of them, so such a key is never pruned
+     */
+    void finishComparison(List<VisibleTree> trees, long listedKeys) throws InterruptedException {
+        List<String> foreign = new ArrayList<>();
+        List<String> hidden = new ArrayList<>();
+        copies.forEach((path, copy) -> {
+            if (copy.round() == FOREIGN) {
+                (trees.stream().anyMatch(tree -> tree.contains(path)) ? foreign : hidden).add(path);
+            }
+        });
         boolean prunes = command.arguments().isTrue("prune");
         if (prunes) {
             delete(foreign);
@@ -216,6 +223,11 @@ final class MigrationTarget {
         if (!prunes && !foreign.isEmpty()) {
             command.printDiagnostic("kept " + foreign.size() + " v3 keys that v2 doesn't list, such as " + prefix
                     + foreign.get(0) + "; --prune deletes them");
+        }
+        if (!hidden.isEmpty()) {
+            command.printDiagnostic("kept " + hidden.size() + " v3 keys with hidden names, such as " + prefix
+                    + hidden.get(0) + "; to compare it with v2, add --hidden "
+                    + VisibleTree.containing(hidden.get(0)).root());
         }
     }
 

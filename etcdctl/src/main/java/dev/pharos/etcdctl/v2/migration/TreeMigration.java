@@ -170,7 +170,7 @@ final class TreeMigration {
                 note("v2 has no hidden key or directory " + tree.root());
             }
         }
-        target.finishComparison(listedKeys);
+        target.finishComparison(trees, listedKeys);
     }
 
     /** Copies what is at and below a path, in all trees. */

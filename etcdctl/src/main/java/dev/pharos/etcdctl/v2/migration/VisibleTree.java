@@ -28,6 +28,12 @@ record VisibleTree(String root) {
         return trees;
     }
 
+    /** The largest tree that shows a path with a hidden name. */
+    static VisibleTree containing(String hiddenPath) {
+        int end = hiddenPath.indexOf('/', hiddenPath.lastIndexOf("/_") + 1);
+        return new VisibleTree(end < 0 ? hiddenPath : hiddenPath.substring(0, end));
+    }
+
     boolean contains(String path) {
         return path.equals(root) || (path.startsWith(root + "/") && path.indexOf("/_", root.length()) < 0);
     }
