@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.etcdctl.arguments.CommandSyntax;
 import dev.pharos.etcdctl.golden.ProgramResult;
 import dev.pharos.etcdctl.v2.V2Cluster.Server;
+import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.testkit.dns.LoopbackNameServer;
 import dev.pharos.testkit.tls.TestCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,6 +103,25 @@ final class V2EtcdctlTest {
         } finally {
             System.clearProperty("pharos.name-servers");
         }
+    }
+
+    @Test
+    void a_backup_never_lacks_the_log() throws Exception {
+        Path data = directory.resolve("data");
+        Path copy = directory.resolve("copy");
+        String backup = "backup --data-dir " + data + " --backup-dir " + copy;
+        assertThat(run(V2, backup).err()).startsWith(data + " is not a data directory");
+
+        Files.createDirectories(DataDir.at(data, Optional.empty()).store());
+        ProgramResult refused = run(V2, backup);
+        assertThat(refused.status()).isEqualTo(1);
+        assertThat(refused.err()).contains("--wal-dir");
+
+        Path log = Files.createDirectory(directory.resolve("log"));
+        Files.writeString(log.resolve("0.wal"), "records");
+        Files.createSymbolicLink(data.resolve("member/wal"), log);
+        assertThat(run(V2, backup)).isEqualTo(new ProgramResult(0, "", ""));
+        assertThat(copy.resolve("member/wal/0.wal")).hasContent("records");
     }
 
     private static String node(String path, String expiration, String value, String children) {

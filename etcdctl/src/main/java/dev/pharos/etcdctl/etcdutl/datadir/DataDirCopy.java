@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,6 +38,10 @@ public final class DataDirCopy {
      * @param walDir the directory of its log, if that isn't in the data directory
      */
     public record Location(Path dataDir, Optional<Path> walDir) {
+        Path wal() {
+            return walDir.orElse(member().resolve(WAL));
+        }
+
         Path member() {
             return dataDir.resolve("member");
         }
@@ -77,6 +80,10 @@ public final class DataDirCopy {
      * that the member had acknowledged before.
      */
     public static void runEvenIfLive(Location from, Location to, ProgressLine progress) {
+        if (!Files.isDirectory(from.member())) {
+            throw ExitException.error(from.dataDir() + " is not a data directory: it has no directory \"member\";"
+                    + " use the --data-dir of the server");
+        }
         if (MemberDataDir.at(from.dataDir()).owner() != MemberDataDir.Owner.PHAROS) {
             run(from, to, progress);
             return;
@@ -103,6 +110,10 @@ public final class DataDirCopy {
     }
 
     private void run() throws IOException {
+        if (!Files.isDirectory(from.wal())) {
+            throw ExitException.error(
+                    "the log of the member is not in " + from.wal() + "; use the --wal-dir of the server");
+        }
         requireUnused(to.dataDir());
         if (to.walDir().isPresent()) {
             requireUnused(to.walDir().get());
@@ -141,7 +152,7 @@ public final class DataDirCopy {
                 }
             }
             // The log comes last, so that it has all that the store has.
-            copy(from.walDir().orElse(from.member().resolve(WAL)), to.unfinishedWal());
+            copy(from.wal(), to.unfinishedWal());
         } catch (NoSuchFileException removed) {
             throw sizes().equals(sizes) ? removed : new SourceChangedException();
         }
@@ -166,7 +177,7 @@ public final class DataDirCopy {
     }
 
     private static void addSizes(Path path, Map<Path, Long> sizes) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.isDirectory(path)) {
             for (String name : AtomicFiles.names(path)) {
                 addSizes(path.resolve(name), sizes);
             }
@@ -176,8 +187,9 @@ public final class DataDirCopy {
         }
     }
 
+    /** Follows symbolic links, with which a log is often put on a disk of its own. */
     private void copy(Path source, Path target) throws IOException {
-        if (Files.isDirectory(source, LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.isDirectory(source)) {
             AtomicFiles.create(target);
             for (String name : AtomicFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
