@@ -2,11 +2,12 @@ package dev.pharos.etcdctl.runtime;
 
 import dev.pharos.etcdctl.runtime.ProcessContext.Stream;
 import dev.pharos.etcdctl.text.ByteText;
+import dev.pharos.wire.tls.PemFiles;
 import java.io.Console;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Asks for a password without echo on a terminal, or reads it from a line of standard input. */
+/** Asks for a password without echo on a terminal, or reads it from a line of standard input or of a file. */
 public final class PasswordPrompt {
     private PasswordPrompt() {}
 
@@ -29,6 +30,18 @@ public final class PasswordPrompt {
             throw new ExitException(ExitCode.ERROR, "EOF");
         }
         return ByteText.of(new String(typed).getBytes(console.charset()));
+    }
+
+    /**
+     * Reads the password in the first line of a file.
+     *
+     * @throws IllegalArgumentException if the file can't be read
+     */
+    public static String readFile(String file) {
+        return ByteText.of(PemFiles.read(RawProcessArguments.path(file)))
+                .lines()
+                .findFirst()
+                .orElse("");
     }
 
     private static String readLine(RunningCommand command) {

@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context of a running v2 command: its arguments, its output, and the client that the global flags and their
- * environment variables describe. Not thread-safe.
+ * environment variables describe. For TLS and the user, the variables of v3 are the last resort. Not thread-safe.
  */
 final class V2Context implements AutoCloseable {
+    private static final String CA_FLAG = "--ca-file";
+
     private final RunningCommand command;
     private @Nullable V2Client client;
     private @Nullable Thread signalHook;
@@ -64,12 +66,14 @@ final class V2Context implements AutoCloseable {
     }
 
     ExitException fail(V2ExitCode code, V2CallException failure) {
-        return fail(code, failure.text() + (failure.details().isEmpty() ? "" : "\n" + failure.details()));
+        String details = failure.withHintForCa(CA_FLAG).details();
+        return fail(code, failure.text() + (details.isEmpty() ? "" : "\n" + details));
     }
 
     /** The exception that ends a command for members or users after a failed request. */
     static ExitException error(String prefix, V2CallException failure) {
-        return ExitException.error(prefix + failure.text() + failure.hintSuffix());
+        return ExitException.error(
+                prefix + failure.text() + failure.withHintForCa(CA_FLAG).hintSuffix());
     }
 
     /** Lets SIGINT and SIGTERM end the program with success, for commands that have no other end. */
@@ -142,6 +146,11 @@ final class V2Context implements AutoCloseable {
                 return Optional.of(arguments().string(flag));
             }
         }
+        return variable(flags);
+    }
+
+    /** The value of the first variable of these flags that is set. */
+    private Optional<String> variable(String... flags) {
         for (String flag : flags) {
             String value = command.processContext().environment().getOrDefault(CommonFlags.variable(flag), "");
             if (!value.isEmpty()) {
@@ -176,17 +185,31 @@ final class V2Context implements AutoCloseable {
 
     private TlsOptions tls() {
         Optional<String> serverName = isDiscoveryInsecure() ? Optional.empty() : setting("discovery-srv");
+        // A certificate and its key come from the same place.
+        boolean hasOwnIdentity = setting("cert-file", "key-file").isPresent();
         return new TlsOptions(
-                file("ca-file"), file("cert-file"), file("key-file"), TlsOptions.Verification.CHECKED, serverName);
+                file(setting("ca-file").or(() -> variable("cacert"))),
+                file(hasOwnIdentity ? setting("cert-file") : variable("cert")),
+                file(hasOwnIdentity ? setting("key-file") : variable("key")),
+                TlsOptions.Verification.CHECKED,
+                serverName);
     }
 
-    private Optional<Path> file(String flag) {
-        return setting(flag).map(RawProcessArguments::path);
+    private static Optional<Path> file(Optional<String> name) {
+        return name.map(RawProcessArguments::path);
     }
 
     private String credentials() {
-        String user = setting("username").orElse("");
-        return user.isEmpty() || user.contains(":") ? user : user + ":" + PasswordPrompt.ask(command, "Password: ");
+        Optional<String> ownUser = setting("username");
+        String user = ownUser.or(() -> variable("user")).orElse("");
+        if (user.isEmpty() || user.contains(":")) {
+            return user;
+        }
+        // The password in the variables of v3 belongs to the user there.
+        Optional<String> password = ownUser.isPresent()
+                ? Optional.empty()
+                : variable("password").or(() -> variable("password-file").map(PasswordPrompt::readFile));
+        return user + ":" + password.orElseGet(() -> PasswordPrompt.ask(command, "Password: "));
     }
 
     @Override

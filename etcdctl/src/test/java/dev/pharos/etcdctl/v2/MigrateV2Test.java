@@ -12,8 +12,11 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -184,6 +187,38 @@ final class MigrateV2Test {
             assertThat(v3Keys().equals(Map.of("/a", large, "/b", large, "/c", large)))
                     .isTrue();
         }
+    }
+
+    @Test
+    void both_command_lines_log_in_with_the_variables_of_v3_and_explain_a_refusal() throws Exception {
+        start(Server.PHAROS, "--bcrypt-cost=4");
+        cluster.put("/a", "value=1");
+        for (String line :
+                List.of("user add root:one", "user add ann:two", "user grant-role root root", "auth enable")) {
+            assertThat(run(line).status()).as(line).isZero();
+        }
+        Map<String, String> variables = new HashMap<>(environment());
+        variables.put("ETCDCTL_USER", "root");
+        variables.put(
+                "ETCDCTL_PASSWORD_FILE",
+                Files.writeString(directory.resolve("password"), "one\n").toString());
+
+        assertThat(V2Tool.OURS.run(variables, "migrate-v2 --prefix /v2", "").out())
+                .startsWith("1 v2 keys: 1 written");
+        assertThat(V2Tool.OURS
+                        .run(variables, "migrate-v2 --prefix /v2 --source-user ann:two", "")
+                        .err())
+                .startsWith("Error: cannot read the v2 keys: 110: ")
+                .containsPattern("\nHint: .*ann")
+                .endsWith("with --source-user\n");
+
+        variables.put("ETCDCTL_API", "2");
+        assertThat(V2Tool.OURS.run(variables, "get /a", "")).isEqualTo(new ProgramResult(0, "1\n", ""));
+        ProgramResult refused = V2Tool.OURS.run(variables, "-u ann get /a", "two\n");
+        assertThat(refused.out()).isEqualTo("Password: \n");
+        assertThat(refused.status()).isEqualTo(4);
+        assertThat(refused.err()).startsWith("Error:  110: ").containsPattern("\nHint: .*ann");
+        assertThat(V2Tool.OURS.run(variables, "-u ann:two user list", "").err()).contains("\nHint: ");
     }
 
     private void signal(String name) throws IOException, InterruptedException {

@@ -171,7 +171,19 @@ final class V2EtcdctlTest {
             String identity = "--cert-file " + own.file() + " --key-file " + own.key();
             String secure = identity + " --ca-file " + own.file();
             assertThat(V2Tool.OURS.run(cluster, secure + " set /a 1")).isEqualTo(new ProgramResult(0, "1\n", ""));
-            assertThat(V2Tool.OURS.run(cluster, identity + " get /a").status()).isEqualTo(4);
+            String twice = " --endpoints " + cluster.url() + "," + cluster.url();
+            ProgramResult untrusted = V2Tool.OURS.run(cluster, identity + twice + " get /a");
+            assertThat(untrusted.status()).isEqualTo(4);
+            assertThat(untrusted.err()).containsOnlyOnce("--ca-file").doesNotContain("PKIX");
+            assertThat(run(Map.of(), "migrate-v2 --prefix / --source-endpoints " + cluster.url() + " --endpoints " + cluster.url() + " --cacert " + own.file() + " --cert " + own.file() + " --key " + own.key()).err())
+                    .containsOnlyOnce("--source-cacert");
+            Map<String, String> variablesOfV3 = Map.of(
+                    "ETCDCTL_API", "2",
+                    "ETCDCTL_ENDPOINTS", cluster.url().replace("https://", ""),
+                    "ETCDCTL_CACERT", own.file().toString(),
+                    "ETCDCTL_CERT", own.file().toString(),
+                    "ETCDCTL_KEY", own.key().toString());
+            assertThat(run(variablesOfV3, "get /a")).isEqualTo(new ProgramResult(0, "1\n", ""));
             assertThat(V2Tool.OURS
                             .run(cluster, "--ca-file " + own.file() + " get /a")
                             .status())

@@ -4,7 +4,11 @@ package dev.pharos.etcdctl.v2.client;
 public final class V2CallException extends RuntimeException {
     public static final int KEY_NOT_FOUND = 100;
     public static final int NOT_A_DIRECTORY = 104;
+    public static final int UNAUTHORIZED = 110;
     public static final int HISTORY_CLEARED = 401;
+
+    /** Go's wording for a certificate that no trusted CA has signed. */
+    static final String UNKNOWN_AUTHORITY = "x509: certificate signed by unknown authority";
 
     private static final long serialVersionUID = 1;
 
@@ -40,9 +44,18 @@ public final class V2CallException extends RuntimeException {
     }
 
     /** An error of the keys API. */
-    static V2CallException ofKey(int errorCode, String message, String cause, long index) {
-        return new V2CallException(
-                Kind.REFUSED, errorCode + ": " + message + " (" + cause + ") [" + index + "]", "", errorCode, index);
+    static V2CallException ofKey(int errorCode, String message, String cause, long index, String details) {
+        String text = errorCode + ": " + message + " (" + cause + ") [" + index + "]";
+        return new V2CallException(Kind.REFUSED, text, details, errorCode, index);
+    }
+
+    /** If a server's certificate isn't trusted, returns this failure with a hint at the flag for the CA. */
+    public V2CallException withHintForCa(String flag) {
+        if (!details.contains(UNKNOWN_AUTHORITY) || !hintSuffix().isEmpty()) {
+            return this;
+        }
+        String hint = "Hint: the certificate of the server isn't trusted; name the file of its CA with " + flag;
+        return new V2CallException(kind, text(), details + hint, errorCode, storeIndex);
     }
 
     public Kind kind() {

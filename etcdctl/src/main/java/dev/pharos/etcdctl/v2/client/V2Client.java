@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +47,13 @@ public final class V2Client implements AutoCloseable {
      */
     public V2Client(V2ClientOptions options) {
         this.options = options;
-        this.endpoints = parse(options.endpoints());
+        boolean hasTlsFiles = options.tls().caCertificates().isPresent()
+                || options.tls().certificate().isPresent();
+        this.endpoints = parse(options.endpoints(), hasTlsFiles ? "https://" : "http://");
         this.authorization = options.credentials().isEmpty()
                 ? ""
                 : "Basic " + Base64.getEncoder().encodeToString(ByteText.bytes(options.credentials()));
-        if (options.tls().caCertificates().isPresent()
-                || options.tls().certificate().isPresent()) {
+        if (hasTlsFiles) {
             tls = V2Tls.socketFactory(options.tls());
         }
     }
@@ -69,16 +71,16 @@ public final class V2Client implements AutoCloseable {
         return new V2Client(this);
     }
 
-    private static List<URI> parse(List<String> urls) {
+    private static List<URI> parse(List<String> urls, String defaultScheme) {
         List<URI> parsed = new ArrayList<>();
         for (String url : urls) {
-            parsed.add(parse(url.strip()));
+            parsed.add(parse(url.strip(), defaultScheme));
         }
         return parsed;
     }
 
-    private static URI parse(String url) {
-        String complete = url.contains("://") ? url : "http://" + url;
+    private static URI parse(String url, String defaultScheme) {
+        String complete = url.contains("://") ? url : defaultScheme + url;
         String problem = "invalid endpoint " + GoStrings.quote(url) + "; use a URL such as http://127.0.0.1:2379";
         try {
             URI parsed = new URI(complete.endsWith("/") ? complete.substring(0, complete.length() - 1) : complete);
@@ -116,7 +118,7 @@ public final class V2Client implements AutoCloseable {
 
     /**
      * Replaces the endpoints by the client URLs that the members publish. If they publish none that this client can
-     * use, the endpoints stay.
+     * use, the endpoints stay. A client that uses only TLS keeps doing so, or it would send its password in the clear.
      *
      * @throws V2CallException if the members can't be listed
      */
@@ -125,11 +127,14 @@ public final class V2Client implements AutoCloseable {
         for (V2JsonObject member : members()) {
             for (String url : member.strings("clientURLs")) {
                 try {
-                    published.add(parse(url));
+                    published.add(parse(url, "http://"));
                 } catch (IllegalArgumentException unusable) {
                     // A Unix socket, for example. The other URLs are enough.
                 }
             }
+        }
+        if (endpoints.stream().allMatch(HttpConnection::isSecure)) {
+            published.removeIf(url -> !HttpConnection.isSecure(url));
         }
         if (!published.isEmpty()) {
             current = Math.max(0, published.indexOf(endpoints.get(current)));
@@ -153,7 +158,7 @@ public final class V2Client implements AutoCloseable {
      */
     public V2Response sendTo(String url, V2Request request) throws InterruptedException {
         try {
-            URI endpoint = parse(url);
+            URI endpoint = parse(url, "http://");
             long deadline = deadline();
             return read(request, exchange(connect(endpoint, deadline), request, millis(Duration.ZERO, deadline)));
         } catch (IOException | IllegalArgumentException failure) {
@@ -293,6 +298,9 @@ public final class V2Client implements AutoCloseable {
     }
 
     private static String describe(Exception failure) {
+        if (failure instanceof SSLException && V2Tls.isUnknownAuthority(failure)) {
+            return V2CallException.UNKNOWN_AUTHORITY;
+        }
         return ByteText.ofUnicode(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * The settings of a {@link V2Client}. A timeout that isn't positive means no limit.
  *
- * @param endpoints URLs; one without a scheme uses {@code http}
+ * @param endpoints URLs; one without a scheme uses {@code https} if there are files for TLS, otherwise {@code http}
  * @param tls for endpoints with {@code https}; certificates are always verified
  * @param credentials {@code name:password} for basic authentication; empty for none
  * @param connectTimeout for the connection to one endpoint

@@ -10,6 +10,8 @@ import java.util.Optional;
  */
 public record V2Response(int status, long storeIndex, String body) {
     private static final int NOT_FOUND = 404;
+    private static final String NO_V2_API = "Hint: this URL has no v2 API; use the client port of the server, not its"
+            + " peer port, and start it with --enable-v2";
 
     public boolean isSuccess() {
         return status / 100 == 2;
@@ -51,16 +53,19 @@ public record V2Response(int status, long storeIndex, String body) {
     V2CallException failure() {
         Optional<V2JsonObject> parsed = V2JsonObject.parse(body);
         if (parsed.isEmpty()) {
-            return invalid(status == NOT_FOUND ? "Hint: the server has no v2 API; start it with --enable-v2" : "");
+            return invalid(status == NOT_FOUND ? NO_V2_API : "");
         }
         V2JsonObject error = parsed.get();
+        // Only Pharos explains its errors.
+        String hint = error.string("explanation").isEmpty() ? "" : "Hint: " + error.string("explanation");
         int code = (int) error.number("errorCode");
         if (code != 0) {
-            return V2CallException.ofKey(code, error.string("message"), error.string("cause"), error.number("index"));
+            return V2CallException.ofKey(
+                    code, error.string("message"), error.string("cause"), error.number("index"), hint);
         }
         return error.string("message").isEmpty()
                 ? unexpectedStatus()
-                : V2CallException.refused(error.string("message"));
+                : new V2CallException(Kind.REFUSED, error.string("message"), hint);
     }
 
     private V2CallException unexpectedStatus() {

@@ -6,6 +6,10 @@ import dev.pharos.wire.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
@@ -35,6 +39,20 @@ final class V2Tls {
         } catch (GeneralSecurityException | IOException unusable) {
             throw new IllegalArgumentException("TLS can't be set up: " + unusable.getMessage(), unusable);
         }
+    }
+
+    /** Whether a handshake failed because no trusted CA has signed the certificate of the server. */
+    static boolean isUnknownAuthority(Exception failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathValidatorException invalid) {
+                return invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                        || invalid.getReason() == BasicReason.INVALID_SIGNATURE;
+            }
+            if (cause instanceof CertPathBuilderException) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static KeyManager[] keys(Identity identity) throws GeneralSecurityException, IOException {

@@ -9,11 +9,9 @@ import dev.pharos.etcdctl.runtime.ExitException;
 import dev.pharos.etcdctl.runtime.PasswordPrompt;
 import dev.pharos.etcdctl.runtime.RawProcessArguments;
 import dev.pharos.etcdctl.runtime.RunningCommand;
-import dev.pharos.etcdctl.text.ByteText;
 import dev.pharos.etcdctl.v2.client.V2CallException;
 import dev.pharos.etcdctl.v2.client.V2Client;
 import dev.pharos.etcdctl.v2.client.V2ClientOptions;
-import dev.pharos.wire.tls.PemFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -76,10 +74,11 @@ public final class MigrateV2Command implements Command {
                     file(arguments, "key"),
                     TlsOptions.Verification.CHECKED,
                     Optional.empty());
-            String scheme = tls.equals(TlsOptions.defaults()) ? "http://" : "https://";
+            boolean requiresTls = isSameCluster(arguments)
+                    && (!arguments.isTrue("insecure-transport") || arguments.isTrue("insecure-skip-tls-verify"));
             List<String> endpoints = (isSameCluster(arguments) ? destination : arguments.strings(SOURCE_ENDPOINTS))
                     .stream()
-                            .map(url -> url.contains("://") ? url : scheme + url)
+                            .map(url -> requiresTls && !url.contains("://") ? "https://" + url : url)
                             .toList();
             Duration timeout = Collections.max(List.of(command.timeout(), MIN_LISTING_TIMEOUT));
             return new V2Client(new V2ClientOptions(
@@ -114,15 +113,8 @@ public final class MigrateV2Command implements Command {
         if (arguments.string("source-user").isEmpty()) {
             password = arguments
                     .optionalString("password")
-                    .or(() -> arguments.optionalString("password-file").map(MigrateV2Command::firstLine));
+                    .or(() -> arguments.optionalString("password-file").map(PasswordPrompt::readFile));
         }
         return user + ":" + password.orElseGet(() -> PasswordPrompt.ask(command, "Source password: "));
-    }
-
-    private static String firstLine(String file) {
-        return ByteText.of(PemFiles.read(RawProcessArguments.path(file)))
-                .lines()
-                .findFirst()
-                .orElse("");
     }
 }

@@ -54,9 +54,13 @@ final class TreeMigration {
         this.target = new MigrationTarget(command, progress);
     }
 
-    /** The failure on one line, and a hint on the next if there is one. */
+    /** The failure on one line, and hints on the next ones. */
     static String describe(V2CallException failure) {
-        return failure.text().replace("\n", "") + failure.hintSuffix();
+        String text = failure.text().replace("\n", "")
+                + failure.withHintForCa("--source-cacert").hintSuffix();
+        return failure.errorCode() == V2CallException.UNAUTHORIZED
+                ? text + "\nHint: name a user that may read all v2 keys with --source-user"
+                : text;
     }
 
     /** @throws V2CallException if the source can't be read at the start or at the cut-over, or refuses a request */
