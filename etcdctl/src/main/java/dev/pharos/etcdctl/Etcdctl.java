@@ -32,11 +32,16 @@ public final class Etcdctl extends CommandLineProgram {
         String api = processContext.environment().getOrDefault(CommonFlags.API_VARIABLE, "");
         return switch (api) {
             case "", "3" -> executeV3(arguments);
-            case "2" -> new V2Etcdctl(processContext, out(), err()).run(arguments);
+            case "2" -> new V2Etcdctl(processContext, out(), err(), Etcdctl::isV3Command).run(arguments);
             default ->
                 printError(ExitException.error(
                         "unsupported API version " + api + "; set " + CommonFlags.API_VARIABLE + " to 2 or 3"));
         };
+    }
+
+    private static boolean isV3Command(String path) {
+        return CommandRegistry.PATHS.contains(path)
+                || !CommandRegistry.FINDER.subcommands(path).isEmpty();
     }
 
     private int executeV3(List<String> arguments) throws InterruptedException {

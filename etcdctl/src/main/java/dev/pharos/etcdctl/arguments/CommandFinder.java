@@ -134,7 +134,11 @@ public final class CommandFinder {
         }
         List<String> matches =
                 names.stream().filter(name -> name.startsWith(abbreviation)).toList();
-        return matches.size() == 1 && !abbreviation.isEmpty() ? Optional.of(matches.get(0)) : Optional.empty();
+        // etcd's old command "migrate" does something else than "migrate-v2".
+        boolean isClear = matches.size() == 1
+                && !abbreviation.isEmpty()
+                && !matches.get(0).endsWith("-v2");
+        return isClear ? Optional.of(matches.get(0)) : Optional.empty();
     }
 
     private String unknownCommand(String name) {

@@ -11,6 +11,7 @@ import dev.pharos.etcdctl.runtime.RunningCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The v2 command line, from its arguments to its exit code. An instance is used once. */
 public final class V2Etcdctl {
@@ -20,8 +21,11 @@ public final class V2Etcdctl {
     private final ProcessContext processContext;
     private final OutputBuffer out;
     private final OutputBuffer err;
+    private final Predicate<String> isV3Command;
 
-    public V2Etcdctl(ProcessContext processContext, OutputBuffer out, OutputBuffer err) {
+    /** @param isV3Command tells whether v3 has a command or a group, such as {@code member promote} */
+    public V2Etcdctl(ProcessContext processContext, OutputBuffer out, OutputBuffer err, Predicate<String> isV3Command) {
+        this.isV3Command = isV3Command;
         this.processContext = processContext;
         this.out = out;
         this.err = err;
@@ -55,6 +59,11 @@ public final class V2Etcdctl {
         if (command.isEmpty() && V2Syntax.group(path).isEmpty()) {
             err.line("No help topic for '" + path.substring(path.indexOf(' ') + 1) + "'")
                     .flush();
+            if (isV3Command.test(path)) {
+                err.line("Hint: \"" + path
+                                + "\" is a command of the v3 API; run \"unset ETCDCTL_API\" and call etcdctl")
+                        .flush();
+            }
             return V2ExitCode.UNKNOWN_COMMAND.number();
         }
         List<Flag> flags = new ArrayList<>(V2Syntax.GLOBAL_FLAGS);

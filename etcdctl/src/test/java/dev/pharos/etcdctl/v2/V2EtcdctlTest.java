@@ -50,6 +50,19 @@ final class V2EtcdctlTest {
         assertThat(result.err()).hasLineCount(1).contains("is a command of the v2 API", "ETCDCTL_API=2", "etcdctlv2");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"put a 1", "snapshot save file", "migrate-v2 --prefix /", "member promote 1"})
+    void a_v3_command_with_the_variable_prints_one_line_of_advice(String line) throws Exception {
+        ProgramResult result = run(V2, line);
+        assertThat(result.status()).isEqualTo(3);
+        assertThat(result.err()).hasLineCount(2).contains("is a command of the v3 API", "unset ETCDCTL_API");
+    }
+
+    @Test
+    void migrate_is_not_short_for_migrate_v2() throws Exception {
+        assertThat(run(Map.of(), "migrate").err()).startsWith("Error: unknown command \"migrate\"");
+    }
+
     @Test
     void the_variable_selects_the_command_line() throws Exception {
         assertThat(run(V2, "-v").out()).endsWith("API version: 2\n");
@@ -175,7 +188,12 @@ final class V2EtcdctlTest {
             ProgramResult untrusted = V2Tool.OURS.run(cluster, identity + twice + " get /a");
             assertThat(untrusted.status()).isEqualTo(4);
             assertThat(untrusted.err()).containsOnlyOnce("--ca-file").doesNotContain("PKIX");
-            assertThat(run(Map.of(), "migrate-v2 --prefix / --source-endpoints " + cluster.url() + " --endpoints " + cluster.url() + " --cacert " + own.file() + " --cert " + own.file() + " --key " + own.key()).err())
+            assertThat(run(
+                                    Map.of(),
+                                    "migrate-v2 --prefix / --source-endpoints " + cluster.url() + " --endpoints "
+                                            + cluster.url() + " --cacert " + own.file() + " --cert " + own.file()
+                                            + " --key " + own.key())
+                            .err())
                     .containsOnlyOnce("--source-cacert");
             Map<String, String> variablesOfV3 = Map.of(
                     "ETCDCTL_API", "2",
