@@ -81,6 +81,7 @@ class TlsConnectionsTest {
             timeRead();
         }
         serve("before");
+        serveDuring("a busy machine, for comparison", CONNECTIONS / 12, TlsConnectionsTest::spin);
         measure("established", CONNECTIONS, this::establish);
         serve("beside established connections");
         serveDuring("rapid resets", CONNECTIONS / 12, this::resetRapidly);
@@ -121,6 +122,14 @@ class TlsConnectionsTest {
             }
         } catch (SocketException refused) {
             socket.close();
+        }
+    }
+
+    /** Takes processor time without involving the server. */
+    private static void spin() {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < 50 * PAUSE_NANOS) {
+            Thread.onSpinWait();
         }
     }
 
