@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tree of etcd's v2 API. The apply thread changes it; the changes become visible and durable with the next batch of
- * the {@link MvccStore}. Reads are thread-safe. The nodes are only on disk, so the heap doesn't limit their number.
+ * the {@link MvccStore}. Reads are thread-safe. The nodes are on disk, so the heap doesn't limit their number.
  */
 public final class V2Store {
 
@@ -46,6 +46,7 @@ public final class V2Store {
 
     private final Backend backend;
     private final V2History history;
+    private final V2NodeCache cache = new V2NodeCache();
     private final V2Statistics statistics = new V2Statistics();
     private volatile long publishedIndex;
     private volatile long publishedFirstExpiration;
@@ -162,6 +163,7 @@ public final class V2Store {
     private void record(V2Event event, boolean isSilent) {
         counter = new Counter(event.index(), true, counter.historyStart());
         lastEvent = event;
+        cache.onChange(event);
         hasAuthChanged |= !event.node().path().isBelow(V2Path.KEYS);
         statistics.writes().countSuccess(event.action());
         if (!isSilent) {
@@ -250,10 +252,16 @@ public final class V2Store {
      */
     public Found get(V2Path path) {
         long index = publishedIndex;
+        Found cached = cache.get(path);
+        if (cached != null) {
+            return new Found(cached.node(), Math.max(index, cached.index()));
+        }
         V2Node node = V2Rows.findNode(backend, path);
         // A snapshot of the rows costs more than checking that no batch came in between.
         if (node != null && writtenIndex == index) {
-            return new Found(node, index);
+            Found found = new Found(node, index);
+            cache.add(found);
+            return found;
         }
         try (BackendSnapshot rows = backend.snapshot()) {
             return get(rows, path);

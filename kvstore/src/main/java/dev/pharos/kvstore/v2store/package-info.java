@@ -8,7 +8,7 @@
  *
  * <p><b>Thread.</b> The apply thread changes the tree. Any thread reads what is published.
  *
- * <p><b>May use.</b> {@code backend}, {@code cluster}, {@code mvcc} (for its write batch) and Gson.
+ * <p><b>May use.</b> {@code backend}, {@code cluster}, {@code mvcc} (for its write batch), Caffeine and Gson.
  */
 @NullMarked
 package dev.pharos.kvstore.v2store;

@@ -210,6 +210,21 @@ class V2StoreTest {
     }
 
     @Test
+    void a_key_that_was_read_is_not_returned_after_it_or_its_directory_has_changed() {
+        V2Path key = V2Path.KEYS.resolve("dir/key");
+        for (String value : List.of("one", "two")) {
+            apply(request("PUT", "/dir/key").setVal(value));
+            assertThat(store().get(key).node().value().toStringUtf8()).isEqualTo(value);
+        }
+        apply(request("PUT", "/other"));
+        assertThat(store().get(key).index()).isEqualTo(store().index());
+
+        apply(request("DELETE", "/dir").setRecursive(true));
+
+        assertThatThrownBy(() -> store().get(key)).isInstanceOf(V2Exception.class);
+    }
+
+    @Test
     void the_last_thousand_changes_can_be_watched_after_a_restart() {
         putKeys("/k", 1100, TIME);
         machine.restart();
