@@ -26,14 +26,6 @@ final class RocksOptions implements AutoCloseable {
     private static final long INFO_LOG_BYTES = 1 << 20;
     private static final int WRITE_BUFFERS = 4;
 
-    /**
-     * The filter of a file with millions of short rows has megabytes. It must fit into one shard of the cache, or each
-     * lookup reads it again. By default, a shard would have 2.5 MiB.
-     */
-    private static final int CACHE_SHARD_BITS = 3;
-
-    private static final double INDEX_CACHE_SHARE = 0.5;
-
     /** After each range deletion, the next read sorts all that are not flushed yet. */
     private static final int MAX_RANGE_DELETIONS = 2000;
 
@@ -44,8 +36,7 @@ final class RocksOptions implements AutoCloseable {
     private final ColumnFamilyOptions small;
 
     RocksOptions(BackendOptions options) {
-        this.cache = register(new LRUCache(
-                options.blockCacheBytes() + options.memtableBytes(), CACHE_SHARD_BITS, false, INDEX_CACHE_SHARE));
+        this.cache = register(new LRUCache(options.blockCacheBytes() + options.memtableBytes()));
         this.database = register(databaseOptions(options));
         this.large = register(familyOptions(options.memtableBytes()));
         this.small = register(familyOptions(SMALL_FAMILY_BUFFER_BYTES));
