@@ -19,7 +19,6 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -109,7 +108,10 @@ public final class HttpConnection extends ChannelDuplexHandler {
     public static void install(ChannelPipeline pipeline, RequestHandler handler, ReceiveBudget budget) {
         HttpConnection connection = new HttpConnection(handler, budget);
         pipeline.addLast(
-                new IdleStateHandler(STALLED_SECONDS, 0, 0), connection.decoder, new HttpResponseEncoder(), connection);
+                new IdleStateHandler(STALLED_SECONDS, 0, 0),
+                connection.decoder,
+                new BypassableResponseEncoder(),
+                connection);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMessageDecoderResult;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -13,13 +12,11 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.AsciiString;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -42,10 +39,13 @@ public final class HttpServerExchange {
     // Netty's constants are in lower case, which scripts that search for headers don't expect.
     private static final String CONNECTION = "Connection";
 
-    private record FormattedDate(long second, AsciiString text) {}
+    /** A body up to this size is copied behind the head: the kernel sends one buffer faster than two. */
+    private static final int MAX_COPIED_BYTES = 16 * 1024;
+
+    private record FormattedDate(long second, String text) {}
 
     /** A cache for all connections: the header changes once per second, and formatting it takes long. */
-    private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
+    private static volatile FormattedDate lastDate = new FormattedDate(0, "");
 
     /** The operations of the connection for the current exchange. */
     interface Connection {
@@ -62,7 +62,7 @@ public final class HttpServerExchange {
     private final HttpRequest request;
     private final RequestHead head;
     private final Connection connection;
-    private final Map<String, String> commonHeaders = new LinkedHashMap<>();
+    private final ResponseHeaders responseHeaders = new ResponseHeaders();
     private ExchangeListener listener = ExchangeListener.IGNORING;
     private boolean keepAlive;
     private boolean bodyRead;
@@ -118,7 +118,7 @@ public final class HttpServerExchange {
 
     /** Adds a header to the response, whatever it will be. */
     public void addHeader(String name, String value) {
-        commonHeaders.put(name, value);
+        responseHeaders.set(name, value);
     }
 
     /** Sends a complete response. Thread-safe. Has no effect if the client is gone or a response has started. */
@@ -140,28 +140,48 @@ public final class HttpServerExchange {
     }
 
     private void answerOnLoop(CompleteHttpResponse httpResponse, Runnable onSent) {
-        if (started || !ctx.channel().isActive()) {
+        if (started || ended || !ctx.channel().isActive()) {
             httpResponse.body().release();
             onSent.run();
             return;
         }
-        HttpResponse response = response(httpResponse.status(), httpResponse.headers());
-        response.headers().set("Content-Length", httpResponse.body().readableBytes());
-        ctx.write(response);
-        if (head.method().equals("HEAD")) {
-            httpResponse.body().release();
-            onSent.run();
+        int status = httpResponse.status();
+        ByteBuf body = httpResponse.body();
+        completeHeaders(status, httpResponse.headers());
+        if (status != HttpResponseStatus.NO_CONTENT.code()) {
+            responseHeaders.set("Content-Length", Integer.toString(body.readableBytes()));
+        }
+        byte[] encodedHead = responseHeaders.encode(statusOf(status));
+        int bodyBytes = allowsBody(status) ? body.readableBytes() : 0;
+        int copiedBytes = bodyBytes <= MAX_COPIED_BYTES ? bodyBytes : 0;
+        ByteBuf last = ctx.alloc()
+                .ioBuffer(encodedHead.length + copiedBytes)
+                .writeBytes(encodedHead)
+                .writeBytes(body, body.readerIndex(), copiedBytes);
+        if (copiedBytes == bodyBytes) {
+            body.release();
         } else {
-            ctx.write(new DefaultHttpContent(httpResponse.body())).addListener(written -> onSent.run());
+            ctx.write(last);
+            last = body;
         }
         started = true;
-        endResponse();
+        ended = true;
+        ctx.writeAndFlush(last).addListener(written -> onSent.run());
+        connection.onResponseEnded();
+    }
+
+    private boolean allowsBody(int status) {
+        return !head.method().equals("HEAD")
+                && status != HttpResponseStatus.NO_CONTENT.code()
+                && status != HttpResponseStatus.NOT_MODIFIED.code();
     }
 
     /** Starts a response of unknown length. */
     public void startResponse(int status, Map<String, String> headers) {
         started = true;
-        HttpResponse response = response(status, headers);
+        completeHeaders(status, headers);
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, statusOf(status));
+        responseHeaders.copyTo(response.headers());
         if (request.protocolVersion().isKeepAliveDefault()) {
             response.headers().set("Transfer-Encoding", "chunked");
         } else {
@@ -256,26 +276,22 @@ public final class HttpServerExchange {
         connection.switchProtocol(upgrade, request);
     }
 
-    private HttpResponse response(int status, Map<String, String> headers) {
-        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, statusOf(status));
+    private void completeHeaders(int status, Map<String, String> headers) {
         badRequest = status == HttpResponseStatus.BAD_REQUEST.code();
-        HttpHeaders httpHeaders = response.headers();
-        commonHeaders.forEach(httpHeaders::set);
-        headers.forEach(httpHeaders::set);
-        httpHeaders.set("Date", currentDate());
+        headers.forEach(responseHeaders::set);
+        responseHeaders.set("Date", currentDate());
         if (!keepAlive) {
-            httpHeaders.set(CONNECTION, "close");
+            responseHeaders.set(CONNECTION, "close");
         } else if (!request.protocolVersion().isKeepAliveDefault()) {
-            httpHeaders.set(CONNECTION, "keep-alive");
+            responseHeaders.set(CONNECTION, "keep-alive");
         }
-        return response;
     }
 
-    private static AsciiString currentDate() {
+    private static String currentDate() {
         long second = System.currentTimeMillis() / 1000;
         FormattedDate date = lastDate;
         if (date.second() != second) {
-            date = new FormattedDate(second, new AsciiString(DATE.format(Instant.ofEpochSecond(second))));
+            date = new FormattedDate(second, DATE.format(Instant.ofEpochSecond(second)));
             lastDate = date;
         }
         return date.text();

@@ -71,6 +71,7 @@ class HttpConnectionTest {
                 answered.incrementAndGet();
                 exchange.respond(CompleteHttpResponse.of(200, CompleteHttpResponse.TEXT, "x".repeat(100_000)));
             }
+            case "/forged" -> exchange.addHeader("Location", "/\r\nForged: yes");
             case "/broken" -> throw new IllegalStateException("planted");
             case "/pieces" -> {
                 exchange.startResponse(200, Map.of());
@@ -143,6 +144,32 @@ class HttpConnectionTest {
                     .contains("Content-Length: 4\r\n");
             client.send(get("/two"));
             assertThat(client.readThrough("/two")).startsWith("HTTP/1.1 200 OK\r\n");
+        }
+    }
+
+    @Test
+    void a_header_with_a_line_break_is_not_sent() throws Exception {
+        try (RawConnection client = server.connect()) {
+            client.send(get("/forged") + get("/next"));
+            assertThat(client.readThrough("/next")).startsWith("HTTP/1.1 500 ").doesNotContain("Forged");
+        }
+    }
+
+    @Test
+    void the_responses_to_head_and_with_the_status_204_have_no_body() throws Exception {
+        try (RawConnection client = server.connect()) {
+            client.send(get("/large").replace("GET", "HEAD") + get("/any") + get("/next"));
+            assertThat(client.readThrough("/next").lines().filter(line -> !line.matches("(Date|Content-Type): .*")))
+                    .containsExactly(
+                            "HTTP/1.1 200 OK",
+                            "Content-Length: 100000",
+                            "",
+                            "HTTP/1.1 204 No Content",
+                            "",
+                            "HTTP/1.1 200 OK",
+                            "Content-Length: 5",
+                            "",
+                            "/next");
         }
     }
 
