@@ -29,6 +29,7 @@ final class StagedTree {
 
     private final RowReader rows;
     private final MvccStore batch;
+    private final V2NodeCache cache;
 
     /** What the batch has changed or removed, and the directories that it has read. */
     private final Map<V2Path, Optional<V2Node>> nodes = new HashMap<>();
@@ -40,9 +41,10 @@ final class StagedTree {
     /** No row has an earlier expiration. Scans start here, and so skip the tombstones of all earlier ones. */
     private long firstExpiration;
 
-    StagedTree(RowReader rows, MvccStore batch) {
+    StagedTree(RowReader rows, MvccStore batch, V2NodeCache cache) {
         this.rows = rows;
         this.batch = batch;
+        this.cache = cache;
         try (BackendCursor row = rows.scan(ColumnFamily.V2)) {
             this.firstExpiration = timeOf(row, row.seek(V2Rows.expirationKey(Long.MIN_VALUE)));
         }
@@ -58,11 +60,16 @@ final class StagedTree {
         if (staged != null) {
             return staged.orElse(null);
         }
-        V2Node stored = isInRemovedRange(path) ? null : V2Rows.findNode(rows, path);
+        V2Node stored = isInRemovedRange(path) ? null : findStored(path);
         if (stored != null && stored.isDirectory()) {
             nodes.put(path, Optional.of(stored));
         }
         return stored;
+    }
+
+    private @Nullable V2Node findStored(V2Path path) {
+        V2Store.Found cached = cache.get(path);
+        return cached != null ? cached.node() : V2Rows.findNode(rows, path);
     }
 
     private boolean isInRemovedRange(V2Path path) {

@@ -69,7 +69,7 @@ public final class V2Store {
     /** @param batch the store whose write batch takes the rows */
     public V2Store(Backend backend, MvccStore batch, ClusterState cluster) {
         this.backend = backend;
-        this.tree = new StagedTree(backend, batch);
+        this.tree = new StagedTree(backend, batch, cache);
         this.counter = following(Counter.read(backend), cluster, 0);
         this.storedCounter = counter;
         if (!counter.equals(Counter.read(backend))) {
@@ -253,8 +253,8 @@ public final class V2Store {
     public Found get(V2Path path) {
         long index = publishedIndex;
         Found cached = cache.get(path);
-        if (cached != null) {
-            return new Found(cached.node(), Math.max(index, cached.index()));
+        if (cached != null && cached.index() <= index) {
+            return new Found(cached.node(), index);
         }
         V2Node node = V2Rows.findNode(backend, path);
         // A snapshot of the rows costs more than checking that no batch came in between.

@@ -24,7 +24,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -222,6 +225,50 @@ class V2StoreTest {
         apply(request("DELETE", "/dir").setRecursive(true));
 
         assertThatThrownBy(() -> store().get(key)).isInstanceOf(V2Exception.class);
+    }
+
+    @Test
+    void readers_do_not_see_a_write_before_its_batch_is_published() {
+        V2Path key = V2Path.KEYS.resolve("key");
+        apply(request("PUT", "/key").setVal("first"), request("PUT", "/key").setVal("second"));
+
+        store().apply(request("PUT", "/key").setVal("third").build());
+
+        assertThat(store().get(key).node().value().toStringUtf8()).isEqualTo("second");
+        machine.begin();
+        assertThat(store().get(key).node().value().toStringUtf8()).isEqualTo("third");
+    }
+
+    @Test
+    void cached_keys_agree_with_the_rows_while_another_thread_reads_them() throws Exception {
+        List<V2Path> paths = Stream.of("a", "a0", "a/a", "a/a0", "a./a", "a/a/a")
+                .map(V2Path.KEYS::resolve)
+                .toList();
+        V2Store store = store();
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
+            while (!isDone.get()) {
+                paths.forEach(path -> read(store, path));
+            }
+        });
+        try {
+            Random random = new Random(2);
+            for (int batch = 0; batch < 500; batch++) {
+                applyRandomBatches(random, 1);
+                paths.forEach(path -> assertThat(read(store, path)).isEqualTo(store.find(path)));
+            }
+        } finally {
+            isDone.set(true);
+            reader.get();
+        }
+    }
+
+    private static Optional<V2Node> read(V2Store store, V2Path path) {
+        try {
+            return Optional.of(store.get(path).node());
+        } catch (V2Exception missing) {
+            return Optional.empty();
+        }
     }
 
     @Test
