@@ -34,6 +34,10 @@ final class V2KeysHandler implements V2Api.Handler {
 
     private record EncodedEvent(long index, boolean isCreation, ByteString json) {
 
+        static EncodedEvent of(V2Event event) {
+            return of(event, new V2Json().event(event));
+        }
+
         static EncodedEvent of(V2Event event, V2Json json) {
             return new EncodedEvent(event.index(), event.isCreation(), ByteString.copyFromUtf8(json.take()));
         }
@@ -77,15 +81,26 @@ final class V2KeysHandler implements V2Api.Handler {
 
     private void write(V2Call call, V2KeyRequest request) {
         boolean omitsNodes = request.omitsNodes();
-        CompletableFuture<EncodedEvent> response = operations
+        CompletableFuture<Supplier<EncodedEvent>> response = operations
                 .write(request.fields().toBuilder())
-                .thenCompose(event -> omitsNodes && !event.action().isRemoval()
-                        ? CompletableFuture.completedFuture(EncodedEvent.of(event, new V2Json().action(event)))
-                        : encode(event, call));
-        call.await(response, event -> {
+                .thenCompose(event -> prepareResponse(event, omitsNodes, call));
+        call.await(response, encoding -> {
+            EncodedEvent event = encoding.get();
             setIndexes(call, event.index());
             call.respond(json(event.isCreation() ? 201 : 200, event.json()));
         });
+    }
+
+    /** Runs on the apply thread, which all writes wait for, so it leaves the JSON of nodes to other threads. */
+    private CompletableFuture<Supplier<EncodedEvent>> prepareResponse(V2Event event, boolean omitsNodes, V2Call call) {
+        if (omitsNodes && !event.action().isRemoval()) {
+            EncodedEvent brief = EncodedEvent.of(event, new V2Json().action(event));
+            return CompletableFuture.completedFuture(() -> brief);
+        }
+        if (event.sizeBytes() <= ReceiveBudget.UNCOUNTED_BYTES) {
+            return CompletableFuture.completedFuture(() -> EncodedEvent.of(event));
+        }
+        return encode(event, call).thenApply(encoded -> () -> encoded);
     }
 
     /**
@@ -94,7 +109,7 @@ final class V2KeysHandler implements V2Api.Handler {
      */
     private CompletableFuture<EncodedEvent> encode(V2Event event, V2Call call) {
         int bytes = event.sizeBytes();
-        Supplier<EncodedEvent> encoding = () -> EncodedEvent.of(event, new V2Json().event(event));
+        Supplier<EncodedEvent> encoding = () -> EncodedEvent.of(event);
         if (bytes <= ReceiveBudget.UNCOUNTED_BYTES) {
             return CompletableFuture.completedFuture(encoding.get());
         }
