@@ -33,8 +33,12 @@ public record V2Path(String latin1) {
 
     /** Returns a path below this one, or this one. No {@code ..} leads out of it. */
     public V2Path resolve(ByteString relative) {
+        String text = relative.toString(ISO_8859_1);
+        if (isClean(text)) {
+            return new V2Path(equals(ROOT) ? text : latin1.concat(text));
+        }
         Deque<String> names = new ArrayDeque<>();
-        for (String name : relative.toString(ISO_8859_1).split("/", -1)) {
+        for (String name : text.split("/", -1)) {
             if (name.equals("..")) {
                 names.pollLast();
             } else if (!name.isEmpty() && !name.equals(".")) {
@@ -42,6 +46,11 @@ public record V2Path(String latin1) {
             }
         }
         return names.isEmpty() ? this : new V2Path(childPrefix() + String.join("/", names));
+    }
+
+    /** Whether a text certainly has the form of a path already, as those of most requests do. */
+    private static boolean isClean(String text) {
+        return text.startsWith("/") && !text.endsWith("/") && !text.contains("//") && !text.contains("/.");
     }
 
     public V2Path resolve(String relative) {
@@ -67,7 +76,11 @@ public record V2Path(String latin1) {
 
     /** The number of components. */
     public long depth() {
-        return latin1.chars().filter(each -> each == '/').count();
+        int slashes = 0;
+        for (int at = latin1.indexOf('/'); at >= 0; at = latin1.indexOf('/', at + 1)) {
+            slashes++;
+        }
+        return slashes;
     }
 
     /** Whether this directory always exists and can't be changed. */
