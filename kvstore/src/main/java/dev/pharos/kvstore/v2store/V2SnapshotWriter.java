@@ -118,7 +118,7 @@ public final class V2SnapshotWriter {
     }
 
     private String eventJson(long index) {
-        return new V2Json(V2Path::toBytes).event(eventAt(index)).take();
+        return new V2Json(V2Path::toBytes).event(eventAt(index)).take().toStringUtf8();
     }
 
     /** A change that watchers don't see is written as one of the cluster's directory, which no client can watch. */

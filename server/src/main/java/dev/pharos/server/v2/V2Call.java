@@ -192,6 +192,11 @@ final class V2Call extends BodyAggregator {
         respond(CompleteHttpResponse.json(status, json));
     }
 
+    void respond(int status, ByteString json) {
+        respond(CompleteHttpResponse.of(
+                status, CompleteHttpResponse.JSON, Unpooled.wrappedBuffer(json.asReadOnlyByteBuffer())));
+    }
+
     void respond(CompleteHttpResponse response) {
         audit(response.status());
         exchange.respond(response, holdUntilSent(response.body().readableBytes()));

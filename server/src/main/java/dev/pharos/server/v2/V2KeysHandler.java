@@ -11,11 +11,9 @@ import dev.pharos.kvstore.v2store.V2Listing;
 import dev.pharos.kvstore.v2store.V2Store;
 import dev.pharos.kvstore.v2store.V2Store.Found;
 import dev.pharos.raft.core.RaftStatus;
-import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.v2.V2Authorizer.DeniedException;
 import dev.pharos.wire.error.EtcdError;
-import io.netty.buffer.Unpooled;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +37,7 @@ final class V2KeysHandler implements V2Api.Handler {
         }
 
         static EncodedEvent of(V2Event event, V2Json json) {
-            return new EncodedEvent(event.index(), event.isCreation(), ByteString.copyFromUtf8(json.take()));
+            return new EncodedEvent(event.index(), event.isCreation(), json.take());
         }
     }
 
@@ -87,7 +85,7 @@ final class V2KeysHandler implements V2Api.Handler {
         call.await(response, encoding -> {
             EncodedEvent event = encoding.get();
             setIndexes(call, event.index());
-            call.respond(json(event.isCreation() ? 201 : 200, event.json()));
+            call.respond(event.isCreation() ? 201 : 200, event.json());
         });
     }
 
@@ -130,11 +128,6 @@ final class V2KeysHandler implements V2Api.Handler {
     private static RequestRejectedException responseDropped() {
         return new RequestRejectedException(
                 EtcdError.TIMEOUT, "the write was applied, but too many large responses are waiting to send this one");
-    }
-
-    private static CompleteHttpResponse json(int status, ByteString body) {
-        return CompleteHttpResponse.of(
-                status, CompleteHttpResponse.JSON, Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer()));
     }
 
     private void setIndexes(V2Call call, long storeIndex) {
@@ -218,8 +211,7 @@ final class V2KeysHandler implements V2Api.Handler {
                 }
                 json.content(listing.nextPage(PAGE_BYTES), now);
                 isLast = listing.isComplete();
-                return new Page(
-                        ByteString.copyFromUtf8((isLast ? json.endGet() : json).take()), listing.found(), isLast);
+                return new Page((isLast ? json.endGet() : json).take(), listing.found(), isLast);
             } finally {
                 if (isLast) {
                     close();
@@ -231,7 +223,7 @@ final class V2KeysHandler implements V2Api.Handler {
             if (!call.exchange().hasBegun()) {
                 setIndexes(call, page.found().index());
                 if (page.isLast()) {
-                    call.respond(json(200, page.json()));
+                    call.respond(200, page.json());
                     return;
                 }
                 call.startResponse();

@@ -19,6 +19,15 @@ public enum JsonEscaping {
      */
     GO;
 
+    /** By the value of a byte: 0 if it is a plain character, otherwise 1. */
+    private static final byte[] SPECIAL = new byte[256];
+
+    static {
+        for (char each = 0; each < SPECIAL.length; each++) {
+            SPECIAL[each] = (byte) (isPlain(each) ? 0 : 1);
+        }
+    }
+
     /** Returns the text as a JSON string, with its quotes. */
     public String quote(String text) {
         StringBuilder out = new StringBuilder(text.length() + 2);
@@ -44,6 +53,15 @@ public enum JsonEscaping {
             position += Character.charCount(codePoint);
         }
         out.append('"');
+    }
+
+    /** Returns whether a range of bytes consists of ASCII characters that no variant escapes. */
+    public static boolean isPlain(byte[] text, int from, int end) {
+        int special = 0;
+        for (int i = from; i < end; i++) {
+            special |= SPECIAL[text[i] & 0xff];
+        }
+        return special == 0;
     }
 
     /** Whether no variant escapes the character. Most texts consist of these, and are copied in one piece. */
