@@ -160,12 +160,24 @@ record V2KeyRequest(V2Path path, Request fields, boolean hasTrailingSlash, boole
 
         /** @param plus what a plus sign stands for */
         static ByteString decode(byte[] text, int from, int end, char plus) {
+            if (isLiteral(text, from, end)) {
+                return UnsafeByteOperations.unsafeWrap(text, from, end - from);
+            }
             byte[] decoded = new byte[end - from];
             int length = 0;
             for (int at = from; at < end; at += text[at] == '%' ? 3 : 1) {
                 decoded[length++] = text[at] == '%' ? escaped(text, at, end) : text[at] == '+' ? (byte) plus : text[at];
             }
             return UnsafeByteOperations.unsafeWrap(decoded, 0, length);
+        }
+
+        private static boolean isLiteral(byte[] text, int from, int end) {
+            for (int at = from; at < end; at++) {
+                if (text[at] == '%' || text[at] == '+') {
+                    return false;
+                }
+            }
+            return true;
         }
 
         private static byte escaped(byte[] text, int at, int end) {

@@ -32,7 +32,8 @@ public abstract class BodyAggregator implements ExchangeListener {
         if (tooLarge) {
             return;
         }
-        long length = Math.max((long) size + bytes.readableBytes(), exchange.contentLength());
+        long announced = exchange.contentLength();
+        long length = Math.max((long) size + bytes.readableBytes(), announced);
         if (length > maxBytes) {
             tooLarge = true;
             discard();
@@ -42,7 +43,7 @@ public abstract class BodyAggregator implements ExchangeListener {
         int added = bytes.readableBytes();
         if (collected.length - size < added) {
             long newCapacity = Math.max(FIRST_BYTES, Math.max((long) size + added, 2L * collected.length));
-            collected = Arrays.copyOf(collected, (int) Math.min(maxBytes, newCapacity));
+            collected = Arrays.copyOf(collected, (int) Math.min(announced > 0 ? length : maxBytes, newCapacity));
         }
         bytes.readBytes(collected, size, added);
         size += added;

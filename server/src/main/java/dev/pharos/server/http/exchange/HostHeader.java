@@ -25,9 +25,13 @@ final class HostHeader {
         if (hosts.size() > 1) {
             return Optional.of("400 Bad Request");
         }
-        return hosts.get(0).chars().allMatch(HostHeader::isValid)
-                ? Optional.empty()
-                : Optional.of("400 Bad Request: malformed Host header");
+        String host = hosts.get(0);
+        for (int i = 0; i < host.length(); i++) {
+            if (!isValid(host.charAt(i))) {
+                return Optional.of("400 Bad Request: malformed Host header");
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean isValid(int character) {
