@@ -33,12 +33,18 @@ public final class V2History {
     /**
      * An event in memory.
      *
+     * @param index that of the event; old events are dropped without loading their nodes into the processor's cache
      * @param fullBytes its size with the values
      */
-    record Entry(V2Event event, int fullBytes) {
+    record Entry(V2Event event, long index, int fullBytes) {
 
         static Entry of(V2Event event) {
-            return new Entry(event.sizeBytes() <= MAX_EVENT_BYTES ? event : event.withoutValues(), event.sizeBytes());
+            int bytes = event.sizeBytes();
+            return new Entry(bytes <= MAX_EVENT_BYTES ? event : event.withoutValues(), event.index(), bytes);
+        }
+
+        int retainedBytes() {
+            return hasValues() ? fullBytes : event.sizeBytes();
         }
 
         boolean hasValues() {
@@ -132,7 +138,7 @@ public final class V2History {
                 }
             }
         }
-        V2Event event = next.hasValues() ? next.event() : load(next.event().index());
+        V2Event event = next.hasValues() ? next.event() : load(next.index());
         if (event == null) {
             throw cleared(watch.nextIndex);
         }
@@ -199,13 +205,13 @@ public final class V2History {
         counter = newCounter;
         while (bytes > RETAINED_BYTES && entries.firstKey() < newCounter.firstEventIndex()) {
             firstRetained = entries.firstKey() + 1;
-            bytes -= entries.pollFirstEntry().getValue().event().sizeBytes();
+            bytes -= entries.pollFirstEntry().getValue().retainedBytes();
         }
     }
 
     private void add(Entry entry) {
-        entries.put(entry.event().index(), entry);
-        bytes += entry.event().sizeBytes();
+        entries.put(entry.index(), entry);
+        bytes += entry.retainedBytes();
     }
 
     private void wakeWatchesOf(V2Event event) {

@@ -180,9 +180,9 @@ public final class V2Store {
         storedEventBytes += entry.fullBytes();
         while (!storedEvents.isEmpty()
                 && (storedEventBytes > MAX_HISTORY_BYTES
-                        || storedEvents.element().event().index() < counter.firstEventIndex())) {
+                        || storedEvents.element().index() < counter.firstEventIndex())) {
             V2History.Entry oldest = storedEvents.remove();
-            long index = oldest.event().index();
+            long index = oldest.index();
             storedEventBytes -= oldest.fullBytes();
             counter = new Counter(counter.index(), true, Math.max(counter.historyStart(), index + 1));
             boolean isOverwritten = index + V2History.LENGTH == counter.index();
