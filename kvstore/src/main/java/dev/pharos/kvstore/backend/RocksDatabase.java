@@ -49,9 +49,9 @@ final class RocksDatabase {
     static RocksDatabase open(Path folder, RocksOptions rocksOptions) {
         requireStoreOrEmpty(folder);
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
-        descriptors.add(new ColumnFamilyDescriptor(DEFAULT_FAMILY, rocksOptions.family(false)));
+        descriptors.add(new ColumnFamilyDescriptor(DEFAULT_FAMILY, rocksOptions.smallFamily()));
         for (ColumnFamily family : ColumnFamily.values()) {
-            descriptors.add(new ColumnFamilyDescriptor(family.nameBytes(), rocksOptions.family(family.isLarge())));
+            descriptors.add(new ColumnFamilyDescriptor(family.nameBytes(), rocksOptions.family(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         RocksDatabase opened;

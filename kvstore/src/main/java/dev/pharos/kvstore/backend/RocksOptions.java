@@ -8,6 +8,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.RocksObject;
@@ -34,20 +35,26 @@ final class RocksOptions implements AutoCloseable {
     private final DBOptions database;
     private final ColumnFamilyOptions large;
     private final ColumnFamilyOptions small;
+    private final ColumnFamilyOptions v2;
 
     RocksOptions(BackendOptions options) {
         this.cache = register(new LRUCache(options.blockCacheBytes() + options.memtableBytes()));
         this.database = register(databaseOptions(options));
-        this.large = register(familyOptions(options.memtableBytes()));
-        this.small = register(familyOptions(SMALL_FAMILY_BUFFER_BYTES));
+        this.large = register(familyOptions(table(), options.memtableBytes()));
+        this.small = register(familyOptions(table(), SMALL_FAMILY_BUFFER_BYTES));
+        this.v2 = register(familyOptions(partitionedTable(), options.memtableBytes()));
     }
 
     DBOptions database() {
         return database;
     }
 
-    ColumnFamilyOptions family(boolean isLarge) {
-        return isLarge ? large : small;
+    ColumnFamilyOptions family(ColumnFamily family) {
+        return family == ColumnFamily.V2 ? v2 : family.isLarge() ? large : small;
+    }
+
+    ColumnFamilyOptions smallFamily() {
+        return small;
     }
 
     long cacheUsage() {
@@ -73,14 +80,25 @@ final class RocksOptions implements AutoCloseable {
                 .setKeepLogFileNum(2);
     }
 
-    private ColumnFamilyOptions familyOptions(long writeBufferBytes) {
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
+    /**
+     * The rows of v2 may be so short that a file has millions. Its whole filter would not stay in one shard of the
+     * cache, and each lookup would read it again.
+     */
+    private BlockBasedTableConfig partitionedTable() {
+        return table().setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
+    }
+
+    private BlockBasedTableConfig table() {
+        return new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setBlockSize(BLOCK_BYTES)
                 .setFilterPolicy(register(new BloomFilter(BLOOM_BITS_PER_KEY)))
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true);
+    }
+
+    private static ColumnFamilyOptions familyOptions(BlockBasedTableConfig table, long writeBufferBytes) {
         return new ColumnFamilyOptions()
                 .setTableFormatConfig(table)
                 .setWriteBufferSize(writeBufferBytes)

@@ -36,7 +36,7 @@ public final class SstBulkLoader implements AutoCloseable {
         this.database = database;
         this.family = family;
         this.environment = new EnvOptions(rocksOptions.database());
-        this.options = new Options(rocksOptions.database(), rocksOptions.family(family.isLarge()));
+        this.options = new Options(rocksOptions.database(), rocksOptions.family(family));
         this.writer = new SstFileWriter(environment, options);
     }
 
