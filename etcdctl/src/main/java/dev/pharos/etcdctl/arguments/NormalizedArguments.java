@@ -15,27 +15,14 @@ record NormalizedArguments(List<String> arguments, int countAfterDashes) {
     /** @throws UsageException if a flag is unknown or lacks its value */
     static NormalizedArguments of(List<Flag> flags, List<String> arguments) {
         List<String> normalized = new ArrayList<>();
-        List<String> positional = new ArrayList<>();
-        int countAfterDashes = -1;
-        int next = 0;
-        while (next < arguments.size() && countAfterDashes < 0) {
-            String argument = arguments.get(next);
-            next++;
-            List<String> rest = arguments.subList(next, arguments.size());
-            if (argument.equals(DASHES)) {
-                countAfterDashes = rest.size();
-            } else if (argument.startsWith(DASHES)) {
-                next += addFlag(flags, argument, rest, normalized);
-            } else if (argument.startsWith("-") && argument.length() > 1) {
-                next += addShorthands(flags, argument, rest, normalized);
-            } else {
-                positional.add(argument);
-            }
-        }
+        ArgumentScanner.Positional positional = ArgumentScanner.scan(
+                arguments,
+                (argument, rest) -> argument.startsWith(DASHES)
+                        ? addFlag(flags, argument, rest, normalized)
+                        : addShorthands(flags, argument, rest, normalized));
         normalized.add(DASHES);
-        normalized.addAll(positional);
-        normalized.addAll(arguments.subList(next, arguments.size()));
-        return new NormalizedArguments(List.copyOf(normalized), countAfterDashes);
+        normalized.addAll(positional.arguments());
+        return new NormalizedArguments(List.copyOf(normalized), positional.countAfterDashes());
     }
 
     static String name(Flag flag) {

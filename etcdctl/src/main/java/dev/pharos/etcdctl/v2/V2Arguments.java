@@ -1,10 +1,10 @@
 package dev.pharos.etcdctl.v2;
 
+import dev.pharos.etcdctl.arguments.ArgumentScanner;
 import dev.pharos.etcdctl.arguments.Flag;
 import dev.pharos.etcdctl.arguments.ParsedArguments;
 import dev.pharos.etcdctl.arguments.UsageException;
 import dev.pharos.etcdctl.text.GoStrings;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,27 +26,13 @@ final class V2Arguments {
      */
     static ParsedArguments parse(List<Flag> flags, List<String> arguments) {
         Map<String, String> values = new HashMap<>();
-        List<String> positional = new ArrayList<>();
-        int countAfterDashes = -1;
-        int next = 0;
-        while (next < arguments.size() && countAfterDashes < 0) {
-            String argument = arguments.get(next);
-            next++;
-            List<String> rest = arguments.subList(next, arguments.size());
-            if (argument.equals(DASHES)) {
-                countAfterDashes = rest.size();
-                positional.addAll(rest);
-            } else if (isFlag(argument)) {
-                next += addFlag(flags, argument, rest, values);
-            } else {
-                positional.add(argument);
-            }
-        }
+        ArgumentScanner.Positional positional =
+                ArgumentScanner.scan(arguments, (argument, rest) -> addFlag(flags, argument, rest, values));
         Map<String, String> defaults = new HashMap<>();
         for (Flag flag : flags) {
             defaults.put(flag.name(), flag.defaultValue());
         }
-        return new ParsedArguments(values, defaults, positional, countAfterDashes);
+        return new ParsedArguments(values, defaults, positional.arguments(), positional.countAfterDashes());
     }
 
     /**
@@ -57,7 +43,7 @@ final class V2Arguments {
         int index = 0;
         while (index < arguments.size() && !arguments.get(index).equals(DASHES)) {
             String argument = arguments.get(index);
-            if (!isFlag(argument)) {
+            if (!ArgumentScanner.isFlag(argument)) {
                 return Optional.of(arguments.remove(index));
             }
             Optional<Flag> flag = find(flags, name(argument));
@@ -88,10 +74,6 @@ final class V2Arguments {
         String earlier = flag.type() == Flag.ValueType.STRINGS ? values.get(flag.name()) : null;
         values.put(flag.name(), earlier == null ? value : earlier + "," + value);
         return takesNext ? 1 : 0;
-    }
-
-    private static boolean isFlag(String argument) {
-        return argument.length() > 1 && argument.startsWith("-");
     }
 
     private static String name(String argument) {
