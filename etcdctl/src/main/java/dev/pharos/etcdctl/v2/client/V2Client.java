@@ -2,8 +2,8 @@ package dev.pharos.etcdctl.v2.client;
 
 import dev.pharos.etcdctl.text.ByteText;
 import dev.pharos.etcdctl.text.GoStrings;
-import dev.pharos.etcdctl.v2.client.HttpConnection.Response;
 import dev.pharos.etcdctl.v2.client.V2CallException.Kind;
+import dev.pharos.etcdctl.v2.client.V2Connection.Response;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -38,7 +38,7 @@ public final class V2Client implements AutoCloseable {
     private List<URI> endpoints;
     private int current;
     private @Nullable SSLSocketFactory tls;
-    private @Nullable HttpConnection connection;
+    private @Nullable V2Connection connection;
 
     /**
      * Creates a client, which connects on first use.
@@ -84,8 +84,8 @@ public final class V2Client implements AutoCloseable {
         String problem = "invalid endpoint " + GoStrings.quote(url) + "; use a URL such as http://127.0.0.1:2379";
         try {
             URI parsed = new URI(complete.endsWith("/") ? complete.substring(0, complete.length() - 1) : complete);
-            boolean isHttp = "http".equals(parsed.getScheme()) || HttpConnection.isSecure(parsed);
-            if (!isHttp || !HttpConnection.hasAddress(parsed)) {
+            boolean isHttp = "http".equals(parsed.getScheme()) || V2Connection.isSecure(parsed);
+            if (!isHttp || !V2Connection.hasAddress(parsed)) {
                 throw new IllegalArgumentException(problem);
             }
             return parsed;
@@ -133,8 +133,8 @@ public final class V2Client implements AutoCloseable {
                 }
             }
         }
-        if (endpoints.stream().allMatch(HttpConnection::isSecure)) {
-            published.removeIf(url -> !HttpConnection.isSecure(url));
+        if (endpoints.stream().allMatch(V2Connection::isSecure)) {
+            published.removeIf(url -> !V2Connection.isSecure(url));
         }
         if (!published.isEmpty()) {
             current = Math.max(0, published.indexOf(endpoints.get(current)));
@@ -203,7 +203,7 @@ public final class V2Client implements AutoCloseable {
                     + (request.hasBody() ? " -d " + GoStrings.quote(request.body()) : ""));
             boolean isSent = false;
             try {
-                HttpConnection connected = connect(endpoint, deadline);
+                V2Connection connected = connect(endpoint, deadline);
                 isSent = true;
                 int timeout = request.isWatch() ? 0 : millis(options.responseTimeout(), deadline);
                 Response response = exchange(connected, request, timeout);
@@ -251,31 +251,31 @@ public final class V2Client implements AutoCloseable {
         return new V2CallException(kind, text.toString(), details + hint);
     }
 
-    private Response exchange(HttpConnection connected, V2Request request, int timeoutMillis) throws IOException {
+    private Response exchange(V2Connection connected, V2Request request, int timeoutMillis) throws IOException {
         connected.setReadTimeout(timeoutMillis);
         Response response = connected.exchange(request, authorization);
         connected.setReadTimeout(request.isWatch() ? 0 : millis(Duration.ZERO, deadline()));
         return response;
     }
 
-    private HttpConnection connect(URI endpoint, long deadline) throws IOException {
+    private V2Connection connect(URI endpoint, long deadline) throws IOException {
         if (connection != null && connection.isReusableFor(endpoint)) {
             return connection;
         }
         close();
-        HttpConnection opened = new HttpConnection(endpoint);
+        V2Connection opened = new V2Connection(endpoint);
         connection = opened;
         try {
             opened.connect(millis(options.connectTimeout(), deadline));
         } catch (IOException failure) {
             throw new DialException(endpoint, failure);
         }
-        if (HttpConnection.isSecure(endpoint)) {
+        if (V2Connection.isSecure(endpoint)) {
             if (tls == null) {
                 tls = V2Tls.socketFactory(options.tls());
             }
             // Names from SRV records end with a dot, and those in certificates don't.
-            String host = HttpConnection.host(endpoint).replaceFirst("\\.$", "");
+            String host = V2Connection.host(endpoint).replaceFirst("\\.$", "");
             opened.startTls(tls, options.tls().serverName().orElse(host), millis(options.connectTimeout(), deadline));
         }
         return opened;
@@ -326,7 +326,7 @@ public final class V2Client implements AutoCloseable {
         private static final long serialVersionUID = 1;
 
         DialException(URI endpoint, IOException cause) {
-            super(text(HttpConnection.host(endpoint), HttpConnection.port(endpoint), cause), cause);
+            super(text(V2Connection.host(endpoint), V2Connection.port(endpoint), cause), cause);
         }
 
         private static String text(String host, int port, IOException cause) {

@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
-import dev.pharos.etcdctl.v2.client.HttpConnection.Response;
+import dev.pharos.etcdctl.v2.client.V2Connection.Response;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.pharos.etcdctl.v2.client;
 
-import dev.pharos.etcdctl.v2.client.HttpConnection.Response;
+import dev.pharos.etcdctl.v2.client.V2Connection.Response;
 import dev.pharos.wire.retry.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSocketFactory;
  * One HTTP/1.1 connection, with one request at a time. The JDK's clients don't fit: {@code HttpURLConnection} silently
  * repeats requests after a broken connection, and {@code HttpClient} takes longer to start than a command takes to run.
  */
-final class HttpConnection implements AutoCloseable {
+final class V2Connection implements AutoCloseable {
     private static final int MAX_LINE_BYTES = 16 * 1024;
     private static final int MAX_HEADERS = 200;
     private static final int MAX_PORT = 65_535;
@@ -46,7 +46,7 @@ final class HttpConnection implements AutoCloseable {
      */
     record Response(int status, Map<String, String> headers, InputStream body) {}
 
-    HttpConnection(URI endpoint) throws IOException {
+    V2Connection(URI endpoint) throws IOException {
         this.endpoint = endpoint;
         // The socket of a channel reacts to interrupts.
         this.plain = SocketChannel.open().socket();
