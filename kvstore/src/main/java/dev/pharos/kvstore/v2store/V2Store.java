@@ -70,9 +70,10 @@ public final class V2Store {
     public V2Store(Backend backend, MvccStore batch, ClusterState cluster) {
         this.backend = backend;
         this.tree = new StagedTree(backend, batch, cache);
-        this.counter = following(Counter.read(backend), cluster, 0);
+        Counter stored = Counter.read(backend);
+        this.counter = following(stored, cluster, 0);
         this.storedCounter = counter;
-        if (!counter.equals(Counter.read(backend))) {
+        if (!counter.equals(stored)) {
             RowBatch derived = backend.newBatch();
             derived.put(ColumnFamily.V2, V2Rows.INDEX, counter.toRow());
             backend.write(derived);
