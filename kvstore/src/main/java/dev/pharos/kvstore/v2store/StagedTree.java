@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,21 +153,27 @@ final class StagedTree {
         return found;
     }
 
-    /** Passes the nodes that expire up to a time to a consumer that removes them, the earliest first. Scans. */
-    void expire(long cutoff, Consumer<V2Node> remove) {
+    /**
+     * Passes the nodes that expire up to a time to a function that removes them, the earliest first. Scans.
+     *
+     * @return the last result of the function
+     */
+    Optional<V2Event> expire(long cutoff, Function<V2Node, Optional<V2Event>> remove) {
+        Optional<V2Event> last = Optional.empty();
         try (BackendCursor row = rows.scan(ColumnFamily.V2)) {
             boolean isOnRow = row.seek(V2Rows.expirationKey(firstExpiration));
             for (; isOnRow && V2Rows.timeOfExpiration(row.key()) <= cutoff; isOnRow = row.next()) {
                 byte[] key = row.key();
                 V2Node node = find(V2Rows.pathOfExpiration(key));
                 if (node != null && node.expiration() == V2Rows.timeOfExpiration(key)) {
-                    remove.accept(node);
+                    last = remove.apply(node);
                 } else {
                     stageRemoval(key);
                 }
             }
             firstExpiration = timeOf(row, isOnRow);
         }
+        return last;
     }
 
     /** No node expires before this time. */

@@ -62,17 +62,25 @@ final class V2Command {
         return request.hasPrevExist() ? Action.UPDATE : Action.SET;
     }
 
-    /** Passes each change to the consumer: one, or any number for {@link Action#EXPIRE}. */
-    void execute(Action action, Consumer<V2Event> changes) {
-        switch (action) {
-            case SET -> changes.accept(set());
-            case CREATE -> changes.accept(create(request.getMethod().equals("POST") ? nextInOrder() : path));
-            case UPDATE -> changes.accept(update());
-            case COMPARE_AND_SWAP -> changes.accept(replace(action, compare(requireWritable(path))));
-            case DELETE -> changes.accept(delete());
-            case COMPARE_AND_DELETE -> changes.accept(remove(action, compare(path)));
-            case EXPIRE -> tree.expire(request.getTime(), node -> changes.accept(remove(action, node)));
-        }
+    /**
+     * Passes each change to the consumer: one, or any number for {@link Action#EXPIRE}.
+     *
+     * @return the last change
+     */
+    Optional<V2Event> execute(Action action, Consumer<V2Event> changes) {
+        Function<V2Event, Optional<V2Event>> report = event -> {
+            changes.accept(event);
+            return Optional.of(event);
+        };
+        return switch (action) {
+            case SET -> report.apply(set());
+            case CREATE -> report.apply(create(request.getMethod().equals("POST") ? nextInOrder() : path));
+            case UPDATE -> report.apply(update());
+            case COMPARE_AND_SWAP -> report.apply(replace(action, compare(requireWritable(path))));
+            case DELETE -> report.apply(delete());
+            case COMPARE_AND_DELETE -> report.apply(remove(action, compare(path)));
+            case EXPIRE -> tree.expire(request.getTime(), node -> report.apply(remove(action, node)));
+        };
     }
 
     /** Returns the error for a node that doesn't exist. It names the first component that is missing or a key. */

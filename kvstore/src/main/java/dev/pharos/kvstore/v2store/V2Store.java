@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The tree of etcd's v2 API. The apply thread changes it; the changes become visible and durable with the next batch of
@@ -64,7 +63,6 @@ public final class V2Store {
     private Counter counter;
     private Counter storedCounter;
     private boolean hasAuthChanged;
-    private @Nullable V2Event lastEvent;
 
     /** @param batch the store whose write batch takes the rows */
     public V2Store(Backend backend, MvccStore batch, ClusterState cluster) {
@@ -147,23 +145,21 @@ public final class V2Store {
      * @throws V2Exception if the request is rejected
      */
     public Optional<V2Event> apply(Request request) {
-        lastEvent = null;
-        V2Command.actionOf(request).ifPresent(action -> {
+        return V2Command.actionOf(request).flatMap(action -> {
             // Watchers don't see refreshes. etcd ignores the parameter in the other requests.
             boolean isSilent = request.getRefresh() && action != Action.CREATE && !action.isRemoval();
             try {
-                new V2Command(tree, request, counter.index(), now()).execute(action, event -> record(event, isSilent));
+                return new V2Command(tree, request, counter.index(), now())
+                        .execute(action, event -> record(event, isSilent));
             } catch (V2Exception rejected) {
                 statistics.writes().countFailure(action);
                 throw rejected;
             }
         });
-        return Optional.ofNullable(lastEvent);
     }
 
     private void record(V2Event event, boolean isSilent) {
         counter = new Counter(event.index(), true, counter.historyStart());
-        lastEvent = event;
         cache.onChange(event);
         hasAuthChanged |= !event.node().path().isBelow(V2Path.KEYS);
         statistics.writes().countSuccess(event.action());
