@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The tree of etcd's v2 API. The apply thread changes it; the changes become visible and durable with the next batch of
@@ -275,14 +276,32 @@ public final class V2Store {
     }
 
     /**
+     * Starts to read the content of a node that {@link #get} has returned. The node is looked up again only if the tree
+     * has changed since. The caller closes the listing.
+     *
+     * @throws V2Exception if the node doesn't exist any more
+     */
+    public V2Listing list(Found known, V2Listing.Scope scope) {
+        return list(
+                scope,
+                rows -> Counter.read(rows).index() == known.index()
+                        ? known
+                        : get(rows, known.node().path()));
+    }
+
+    /**
      * Starts to read a node with its content. The caller closes the listing.
      *
      * @throws V2Exception if the node doesn't exist
      */
     public V2Listing list(V2Path path, V2Listing.Scope scope) {
+        return list(scope, rows -> get(rows, path));
+    }
+
+    private V2Listing list(V2Listing.Scope scope, Function<RowReader, Found> lookup) {
         BackendSnapshot rows = backend.snapshot();
         try {
-            return new V2Listing(rows, get(rows, path), scope, rows::close);
+            return new V2Listing(rows, lookup.apply(rows), scope, rows::close);
         } catch (RuntimeException failed) {
             rows.close();
             throw failed;

@@ -149,9 +149,12 @@ final class V2KeysHandler implements V2Api.Handler {
         store.statistics().reads().countSuccess(request.scope());
         // A key may have become a directory since the first check.
         call.login().requireKey(request, () -> Optional.of(found.node()));
-        if (found.node().value().size() > PAGE_BYTES
-                || (found.node().isDirectory() && call.head().isGet())) {
-            new ListingResponse(call, request).sendNextPage();
+        if (found.node().isDirectory() && call.head().isGet()) {
+            new ListingResponse(call, request, () -> operations.store().list(found, request.scope())).sendNextPage();
+        } else if (found.node().value().size() > PAGE_BYTES) {
+            // The value is read again, so that the requests that wait for a reader thread don't fill the heap.
+            new ListingResponse(call, request, () -> operations.store().list(request.path(), request.scope()))
+                    .sendNextPage();
         } else {
             setIndexes(call, found.index());
             call.respond(
@@ -176,15 +179,17 @@ final class V2KeysHandler implements V2Api.Handler {
     private final class ListingResponse {
         private final V2Call call;
         private final V2KeyRequest request;
+        private final Supplier<V2Listing> opening;
         private final V2Json json = new V2Json();
         private final long now = V2Store.now();
         private @Nullable V2Listing listing;
 
         private record Page(ByteString json, Found found, boolean isLast) {}
 
-        ListingResponse(V2Call call, V2KeyRequest request) {
+        ListingResponse(V2Call call, V2KeyRequest request, Supplier<V2Listing> opening) {
             this.call = call;
             this.request = request;
+            this.opening = opening;
         }
 
         void sendNextPage() {
@@ -204,7 +209,7 @@ final class V2KeysHandler implements V2Api.Handler {
             boolean isLast = true;
             try {
                 if (listing == null) {
-                    listing = operations.store().list(request.path(), request.scope());
+                    listing = opening.get();
                     Found found = listing.found();
                     call.login().requireKey(request, () -> Optional.of(found.node()));
                     json.beginGet(found.node(), now);
