@@ -54,6 +54,11 @@ public final class UserPermissions {
         return isRoot || (access == Access.READ ? readable : writable).covers(range);
     }
 
+    /** Returns the parts of a range that this user may read, in order. */
+    public List<KeyRange> readableParts(KeyRange range) {
+        return readable.partsOf(range);
+    }
+
     /** Whether this user may read every key that the other one may. */
     public boolean readsAllOf(UserPermissions other) {
         return readable.coversAll(other.readable);

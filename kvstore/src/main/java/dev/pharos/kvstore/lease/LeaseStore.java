@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -211,6 +212,16 @@ public final class LeaseStore {
     public int size() {
         synchronized (lock) {
             return leases.size();
+        }
+    }
+
+    /** Returns all ids in any order, which is faster than {@link #ids}. */
+    public long[] unsortedIds() {
+        synchronized (lock) {
+            return IntStream.range(0, leases.slotLimit())
+                    .filter(leases::isLive)
+                    .mapToLong(leases::id)
+                    .toArray();
         }
     }
 

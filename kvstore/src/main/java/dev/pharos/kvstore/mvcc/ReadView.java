@@ -2,13 +2,16 @@ package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
+import dev.pharos.kvstore.mvcc.read.ChangeReader;
 import dev.pharos.kvstore.mvcc.read.RangeReader;
 import dev.pharos.kvstore.mvcc.read.RangeScan;
 import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.mvcc.read.ReadSnapshot;
 import dev.pharos.wire.value.KeyRange;
+import java.util.List;
 
 /**
  * An immutable view of the store at one revision. Thread-safe, and doesn't need to be closed. Reads return data of its
@@ -79,6 +82,22 @@ public final class ReadView {
             sum += some;
         }
         return sum;
+    }
+
+    /** Returns a cursor over the index, which also has deleted keys. It reads nothing from disk. */
+    public IndexCursor cursor(KeyRange range) {
+        return snapshot.index().cursor(range);
+    }
+
+    /**
+     * Returns the last changes of the keys in some ranges up to a revision, newest first.
+     *
+     * @param ranges must not overlap
+     * @param maxBytes the result ends with the change that reaches this size
+     * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
+     */
+    public List<Event> changes(List<KeyRange> ranges, long revision, int limit, long maxBytes) {
+        return new ChangeReader(snapshot, revision, limit).read(ranges, maxBytes);
     }
 
     /** Returns a cached snapshot at exactly the requested revision if there is one. */

@@ -2,9 +2,12 @@ package dev.pharos.kvstore.validation;
 
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +92,34 @@ public final class KeyRangeSet {
             Bytes next = keys.ceiling(range.getKey());
             return next != null && next.compareTo(range.getValue()) < 0;
         });
+    }
+
+    /** Returns the parts of a range that are in this set, in order and without overlap. */
+    public List<KeyRange> partsOf(KeyRange range) {
+        if (covers(range)) {
+            return List.of(range);
+        }
+        if (range.isSingle() || range.isEmpty()) {
+            return List.of();
+        }
+        List<KeyRange> parts = new ArrayList<>();
+        Bytes first = Objects.requireNonNullElse(ranges.floorKey(range.key()), range.key());
+        for (Map.Entry<Bytes, Bytes> mine : ranges.tailMap(first, true).entrySet()) {
+            if (!range.isOpenEnded() && mine.getKey().compareTo(range.rangeEnd()) >= 0) {
+                break;
+            }
+            Bytes from = max(mine.getKey(), range.key());
+            Bytes end = range.isOpenEnded() ? mine.getValue() : min(mine.getValue(), range.rangeEnd());
+            end = openFrom == null ? end : min(end, openFrom);
+            // Compared here, because a range would take an end of one zero byte for an open one.
+            if (from.compareTo(end) < 0) {
+                parts.add(KeyRange.from(from, end));
+            }
+        }
+        if (openFrom != null && (range.isOpenEnded() || openFrom.compareTo(range.rangeEnd()) < 0)) {
+            parts.add(KeyRange.from(max(openFrom, range.key()), range.rangeEnd()));
+        }
+        return parts;
     }
 
     private static Bytes min(Bytes one, Bytes other) {

@@ -68,6 +68,27 @@ class KeyRangeSetTest {
         }
     }
 
+    @Test
+    void the_parts_of_a_range_have_each_common_key_once_and_in_order() {
+        Random random = new Random(12);
+        for (int round = 0; round < 5_000; round++) {
+            KeyRangeSet set = new KeyRangeSet();
+            for (int i = random.nextInt(5); i > 0; i--) {
+                set.add(range(random));
+            }
+            KeyRange range = range(random);
+            List<KeyRange> parts = set.partsOf(range);
+
+            assertThat(parts).extracting(KeyRange::key).isSorted();
+            for (int probe = 0; probe < 30; probe++) {
+                Bytes key = key(random);
+                assertThat(parts.stream().filter(part -> part.contains(key)).count())
+                        .as("%s in %s of %s", key, parts, range)
+                        .isEqualTo(set.contains(key) && range.contains(key) ? 1 : 0);
+            }
+        }
+    }
+
     private static KeyRange range(Random random) {
         return random.nextInt(3) == 0 ? KeyRange.single(key(random)) : KeyRange.from(key(random), key(random));
     }
