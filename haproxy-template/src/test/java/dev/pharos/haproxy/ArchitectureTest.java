@@ -14,7 +14,7 @@ final class ArchitectureTest {
             .allow("runtime.reload", "config", "runtime.control")
             .allow("runtime", "config", "runtime.control", "runtime.reload")
             .allow("sync", "config", "files", "registry", "render", "runtime.control", "runtime")
-            .allow("status", "sync")
+            .allow("status", "files", "sync")
             .allow("command", "files", "registry", "render", "runtime.reload", "runtime", "sync", "status")
             .allow(PackageMap.ENTRANCE, "command");
 

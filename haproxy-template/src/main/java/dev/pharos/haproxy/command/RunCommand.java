@@ -8,6 +8,7 @@ import dev.pharos.haproxy.files.ProcessLock;
 import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.LiveRegistrySource;
+import dev.pharos.haproxy.status.GenerationPublisher;
 import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.status.StatusServer;
 import dev.pharos.haproxy.sync.Debouncer;
@@ -26,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,6 +65,13 @@ final class RunCommand implements Callable<Integer> {
 
     @Option(names = "--status", paramLabel = "HOST:PORT", description = "answer /status and /metrics over HTTP here")
     private @Nullable String status;
+
+    @Option(
+            names = "--publish",
+            paramLabel = "NAME",
+            description = "show the generations in the web console under this name, and allow rollbacks from there;"
+                    + " everybody who may read the registry can then read the files")
+    private @Nullable String publishedName;
 
     @Option(names = "--keys", paramLabel = "PREFIX", description = "follow these plain keys from the beginning")
     private List<String> keys = List.of();
@@ -111,6 +120,10 @@ final class RunCommand implements Callable<Integer> {
         if (once && options.program.exec != null) {
             throw new IllegalArgumentException("--once would leave HAProxy without --exec to look after it");
         }
+        if (publishedName != null && (once || publishedName.isEmpty() || publishedName.contains("/"))) {
+            throw new IllegalArgumentException(
+                    "--publish needs a name without a slash, such as lb-1, and can't be used with --once");
+        }
         StateFolder state = options.files.state();
         Optional<ProcessLock> alone =
                 options.program.exec == null ? Optional.empty() : Optional.of(requireAlone(state));
@@ -152,7 +165,18 @@ final class RunCommand implements Callable<Integer> {
             };
             PostSyncActions actions = new PostSyncActions(
                     state, reports, hook.isBlank() ? Optional.empty() : Optional.of(HookRunner.of(hook)));
-            serve(new SyncLoop(debouncer, synchronizer, pipeline.budget(), actions::take), reports);
+            Optional<GenerationPublisher> publisher = Optional.ofNullable(publishedName)
+                    .map(name ->
+                            new GenerationPublisher(client, options.registry.folder, name, state, debouncer::signal));
+            Consumer<RoundResult> afterRound = result -> {
+                actions.take(result);
+                publisher.ifPresent(present -> present.publish(reports.get()));
+            };
+            try {
+                serve(new SyncLoop(debouncer, synchronizer, pipeline.budget(), afterRound), reports);
+            } finally {
+                publisher.ifPresent(GenerationPublisher::close);
+            }
             return 0;
         }
     }

@@ -54,7 +54,8 @@ public final class GenerationStore {
         return numbers().stream().map(this::find).flatMap(Optional::stream).findFirst();
     }
 
-    private List<Long> numbers() {
+    /** Returns the numbers of all generations, the newest one first. */
+    public List<Long> numbers() {
         try (Stream<Path> inside = Files.list(folder)) {
             return inside.map(one -> one.getFileName().toString())
                     .filter(name -> name.matches("\\d{1,18}"))

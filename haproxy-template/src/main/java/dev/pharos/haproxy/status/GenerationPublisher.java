@@ -1,0 +1,187 @@
+package dev.pharos.haproxy.status;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.haproxy.files.Generation;
+import dev.pharos.haproxy.files.GenerationStore;
+import dev.pharos.haproxy.files.StateFolder;
+import dev.pharos.haproxy.files.TextFile;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.session.PersistentKey;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.value.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the generations and the status to the registry, where the web console shows them, and carries out the
+ * rollbacks that it asks for. All keys end with this program's session:
+ *
+ * <pre>
+ *   FOLDER.haproxy/NAME/status          JSON: the current problem, the pinned generation, the list of generations
+ *   FOLDER.haproxy/NAME/generations/7   JSON with the text of each file by its path, compressed with gzip
+ *   FOLDER.haproxy/NAME/request         "rollback 7" or "resume"; written by others, and deleted when it is done
+ * </pre>
+ *
+ * <p>Owned by the thread of the sync loop. Requests are handled on a callback thread of the client.
+ */
+public final class GenerationPublisher implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(GenerationPublisher.class.getName());
+    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final Pattern ROLLBACK = Pattern.compile("rollback (\\d{1,18})");
+    private static final int MAX_GENERATIONS = 20;
+    private static final int MAX_TEXT_CHARS = 2000;
+
+    /** Below the servers' default limit for a request. */
+    private static final int MAX_VALUE_BYTES = 1 << 20;
+
+    private final String prefix;
+    private final StateFolder state;
+    private final Session session;
+    private final PrefixCache requests;
+    private final NavigableMap<Long, Published> published = new TreeMap<>();
+    private @Nullable PersistentKey statusKey;
+    private String status = "";
+
+    /** @param key empty if the files are too large */
+    private record Published(JsonObject summary, Optional<PersistentKey> key) {}
+
+    /**
+     * Starts to wait for requests. Doesn't wait for the registry.
+     *
+     * @param onRequest called after a request has pinned or unpinned a generation
+     */
+    public GenerationPublisher(Client client, String folder, String name, StateFolder state, Runnable onRequest) {
+        this.prefix = folder + ".haproxy/" + name + "/";
+        this.state = state;
+        this.session = Session.openRecovering(client, TTL);
+        this.requests = PrefixCache.open(client, prefix + "request");
+        requests.addListener(update -> update.changes().stream()
+                .flatMap(change -> change.after().stream())
+                .forEach(request -> {
+                    carryOut(request);
+                    onRequest.run();
+                }));
+    }
+
+    private void carryOut(KeyValue request) {
+        String text = request.value().toUtf8().strip();
+        Matcher rollback = ROLLBACK.matcher(text);
+        try {
+            if (text.equals("resume")) {
+                state.unpin();
+            } else if (rollback.matches()
+                    && state.generationStore().numbers().contains(Long.valueOf(rollback.group(1)))) {
+                state.pin(Long.parseLong(rollback.group(1)));
+            } else {
+                throw new IOException("it must be 'resume', or 'rollback' with a generation that is still kept");
+            }
+            LOG.log(System.Logger.Level.INFO, "carrying out the request from the registry: {0}", text);
+        } catch (IOException refused) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "ignored the request \"{0}\" from the registry: {1}",
+                    shorten(text),
+                    refused.getMessage());
+        }
+        // If this fails, the key stays until it is overwritten or its lease ends.
+        Future<?> unused = session.client()
+                .kv()
+                .async()
+                .commit(Txn.when(Compare.unchanged(request)).then(Delete.key(request.key())));
+    }
+
+    /** Publishes what has changed. The writes happen in the background. */
+    public void publish(StatusReport report) {
+        GenerationStore store = state.generationStore();
+        List<Long> kept = store.numbers().stream().limit(MAX_GENERATIONS).toList();
+        for (long number : kept) {
+            if (!published.containsKey(number)) {
+                store.find(number).ifPresent(generation -> published.put(number, publish(generation)));
+            }
+        }
+        List<Published> dropped = new ArrayList<>();
+        for (long number : List.copyOf(published.keySet())) {
+            if (!kept.contains(number)) {
+                dropped.add(published.remove(number));
+            }
+        }
+        publishStatus(report);
+        // Closing waits for the registry, which must not delay the proxy.
+        dropped.forEach(old -> old.key()
+                .ifPresent(key -> session.client().dispatcher().serialExecutor().execute(key::close)));
+    }
+
+    private Published publish(Generation generation) {
+        JsonObject summary = new JsonObject();
+        summary.addProperty("number", generation.number());
+        summary.addProperty("time", generation.at().toString());
+        summary.addProperty("revision", generation.revision());
+        summary.addProperty("how", shorten(generation.story()));
+        Bytes key = Bytes.fromUtf8(prefix + "generations/" + generation.number());
+        return new Published(
+                summary,
+                Optional.of(compress(generation.files()))
+                        .filter(files -> files.length() <= MAX_VALUE_BYTES)
+                        .map(files -> PersistentKey.start(session, key, files)));
+    }
+
+    private static Bytes compress(List<TextFile> files) {
+        JsonObject texts = new JsonObject();
+        files.forEach(file -> texts.addProperty(file.path().toString(), file.text()));
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(compressed)) {
+            out.write(texts.toString().getBytes(UTF_8));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return Bytes.wrapUnsafe(compressed.toByteArray());
+    }
+
+    private void publishStatus(StatusReport report) {
+        JsonObject json = new JsonObject();
+        report.state().trouble().ifPresent(problem -> json.addProperty("problem", shorten(problem.text())));
+        report.state().pinned().ifPresent(number -> json.addProperty("pinned", number));
+        JsonArray generations = new JsonArray();
+        published.descendingMap().values().forEach(generation -> generations.add(generation.summary()));
+        json.add("generations", generations);
+        String current = json.toString();
+        if (statusKey == null) {
+            statusKey = PersistentKey.start(session, prefix + "status", current);
+        } else if (!current.equals(status)) {
+            statusKey.update(current);
+        }
+        status = current;
+    }
+
+    private static String shorten(String text) {
+        return text.length() <= MAX_TEXT_CHARS ? text : text.substring(0, MAX_TEXT_CHARS) + "...";
+    }
+
+    /** Closes the session, which deletes all keys. */
+    @Override
+    public void close() {
+        requests.close();
+        session.close();
+    }
+}
