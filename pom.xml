@@ -25,6 +25,7 @@
     <module>wire</module>
     <module>raft</module>
     <module>kvstore</module>
+    <module>console</module>
     <module>server</module>
     <module>testservers</module>
     <module>client</module>
@@ -127,6 +128,11 @@
       <dependency>
         <groupId>dev.pharos</groupId>
         <artifactId>pharos-kvstore</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
+      <artifactId>pharos-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
       <artifactId>pharos-raft</artifactId>
     </dependency>
     <dependency>

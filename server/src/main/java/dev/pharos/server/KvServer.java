@@ -15,7 +15,6 @@ import dev.pharos.kvstore.lease.LeaseReaper;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.operations.LeaseProposer;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.proposal.Proposer.ProposerCallbacks;
@@ -41,6 +40,8 @@ import dev.pharos.server.clusterversion.PeerVersionCollector;
 import dev.pharos.server.config.FeatureGate;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.console.WebConsole;
+import dev.pharos.server.console.cluster.DeletionLog;
 import dev.pharos.server.corruption.InitialCorruptCheck;
 import dev.pharos.server.corruption.PeerHashCollector;
 import dev.pharos.server.endpoint.ClientEndpoints;
@@ -50,16 +51,15 @@ import dev.pharos.server.endpoint.InProcessGrpcServer;
 import dev.pharos.server.endpoint.PeerEndpoints;
 import dev.pharos.server.endpoint.ServiceContext;
 import dev.pharos.server.http.HttpRouter.Monitoring;
+import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.leadership.AutoCompactionTask;
 import dev.pharos.server.leadership.CorruptionCheckScheduler;
 import dev.pharos.server.leadership.HeartbeatDelayDetector;
-import dev.pharos.server.leadership.LeaderLossDetector;
 import dev.pharos.server.leadership.LeadershipListener;
 import dev.pharos.server.leadership.ShutdownLeaderTransfer;
 import dev.pharos.server.leadership.SingleVoterElection;
 import dev.pharos.server.listen.EventLoops;
 import dev.pharos.server.listen.GrpcServerConfig;
-import dev.pharos.server.listen.ResponseLimits;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.ServerMetrics;
@@ -76,33 +76,24 @@ import dev.pharos.server.resources.FileBudget;
 import dev.pharos.server.resources.MemoryBudget;
 import dev.pharos.server.resources.ResourceCloser;
 import dev.pharos.server.resources.WorkerPools;
-import dev.pharos.server.rpc.AuthInterceptor;
-import dev.pharos.server.rpc.ClientMetadataInterceptor;
-import dev.pharos.server.rpc.LeaderRequiredInterceptor;
-import dev.pharos.server.rpc.LearnerInterceptor;
 import dev.pharos.server.telemetry.ApplyMetricsRecorder;
 import dev.pharos.server.telemetry.HealthMetricsRecorder;
 import dev.pharos.server.telemetry.MetricsBindings;
 import dev.pharos.server.telemetry.OperationMetricsRecorder;
 import dev.pharos.server.telemetry.PeerEventReporter;
 import dev.pharos.server.telemetry.RejectedConnectionLog;
-import dev.pharos.server.telemetry.SlowRequestLog;
 import dev.pharos.server.telemetry.SnapshotInstallLog;
 import dev.pharos.server.tls.MemberTls;
 import dev.pharos.server.v2.V2Api;
 import dev.pharos.server.v2.V2PeerStatistics;
 import dev.pharos.server.warmup.WarmUp;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -129,6 +120,7 @@ public final class KvServer implements AutoCloseable {
     private final WatchHub watchHub;
     private final EventLoops eventLoops;
     private final V2PeerStatistics peerStatistics = new V2PeerStatistics();
+    private final DeletionLog deletions = new DeletionLog();
     private final MemberContext member;
     private final Authenticator authenticator;
     private final ClientEndpoints clientEndpoints;
@@ -210,18 +202,19 @@ public final class KvServer implements AutoCloseable {
         this.member = startRaftNode(bootstrap, raftStorage, network, membership);
 
         this.authenticator = resources.register(new Authenticator(member, options.security(), log));
-        GrpcServiceSet services = resources.register(createServices(membership, peerClient));
+        ClientApiFactory apis = createServices(membership, peerClient);
+        WebConsole console = resources.register(apis.createConsole(dataDir, tls, peerClient, deletions));
         MemberHealthAdapter health =
                 new MemberHealthAdapter(member, options.raft().election().multipliedBy(2));
-        openPeerEndpoints(services, health, network);
+        openPeerEndpoints(console.withReports(apis.services().peerApi()), health, network);
         restoreCheck.awaitRestoredPeer();
         network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient);
         logins = authenticator::onApplied;
-        startLeaderTasks(services, membership, peerHashes);
+        startLeaderTasks(apis.services(), membership, peerHashes);
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
-        this.clientEndpoints = openClientEndpoints(services, createV2Api(services, network), health, clientResources);
+        this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
     }
 
     private void lockDataDir(DataDir dataDir, RestoreCheck restoreCheck) throws InterruptedException {
@@ -335,7 +328,9 @@ public final class KvServer implements AutoCloseable {
                 new Listeners(
                         watchHub,
                         leadership,
-                        applyMetrics.andThen((request, result) -> logins.accept(request, result)),
+                        applyMetrics
+                                .andThen(deletions::onApplied)
+                                .andThen((request, result) -> logins.accept(request, result)),
                         membership::follow),
                 componentOptions.membershipRules());
     }
@@ -349,21 +344,19 @@ public final class KvServer implements AutoCloseable {
         return new Proposer(node, ids, componentOptions.proposals(), pools.timer(), callbacks);
     }
 
-    private GrpcServiceSet createServices(PeerMembershipSync membership, PeerClient peerClient) {
-        return new GrpcServiceSet(
-                member,
-                store,
-                watchHub,
-                new ServiceContext(
-                        pools, componentOptions, membership, new HttpLeaderClient(peerClient), authenticator));
+    private ClientApiFactory createServices(PeerMembershipSync membership, PeerClient peerClient) {
+        ServiceContext context = new ServiceContext(
+                pools, componentOptions, membership, new HttpLeaderClient(peerClient), authenticator);
+        GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, watchHub, context));
+        return new ClientApiFactory(member, services, context, metrics, auditLog);
     }
 
-    private void openPeerEndpoints(GrpcServiceSet services, MemberHealthAdapter health, PeerNetwork network) {
+    private void openPeerEndpoints(RequestHandler peerApi, MemberHealthAdapter health, PeerNetwork network) {
         PeerRequestRouter router = new PeerRequestRouter(
                 member.applied().headerFactory().clusterId(),
                 () -> member.applied().cluster().state(),
                 health,
-                services.peerApi());
+                peerApi);
         var admission = new PeerEndpoints.Admission(tls.peers(), connectionLimits.peers(), peerLimits.budget());
         resources.register(PeerEndpoints.open(
                 componentOptions, eventLoops, router.withRaft(network.requestHandler()), admission, log));
@@ -386,71 +379,30 @@ public final class KvServer implements AutoCloseable {
         AutoCompactionTask.start(options.storage().compaction().retention(), services.kv(), pools.timer(), log);
     }
 
-    /** Also starts the expiry of v2 keys, which other members may have written even if this one serves no v2 API. */
-    private V2Api createV2Api(GrpcServiceSet services, PeerNetwork network) {
-        V2Api v2 = new V2Api(new V2Api.Context(
-                V2Operations.start(member, options.storage().quotaBytes().orElse(0), network::lacksV2, pools.timer()),
-                services.cluster(),
-                peerStatistics,
-                authenticator,
-                auditLog,
-                pools.readers(),
-                options.service().limits().maxRequestBytes(),
-                componentOptions.memory().v2ResponseBytes()));
-        metrics.v2().watchers.setSource(v2::watchCount);
-        return resources.register(v2);
-    }
-
     private ClientEndpoints openClientEndpoints(
-            GrpcServiceSet services, V2Api v2, MemberHealthAdapter health, ResourceCloser clientResources) {
-        metrics.grpc()
-                .track(services.definitions().stream()
-                        .map(ServerServiceDefinition::getServiceDescriptor)
-                        .toList());
-        metrics.grpc().onSlowCall(options.diagnostics().slowRequestThreshold(), new SlowRequestLog(log));
-        GrpcServerConfig grpc = new GrpcServerConfig(
-                services.definitions(),
-                createInterceptors(services),
-                List.of(metrics.grpc()),
-                ResponseLimits.defaults(pools.readers()),
-                options.service().limits().maxTxnOps());
+            ClientApiFactory apis,
+            PeerNetwork network,
+            WebConsole console,
+            MemberHealthAdapter health,
+            ResourceCloser clientResources) {
+        GrpcServiceSet services = apis.services();
+        V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
+        GrpcServerConfig grpc = apis.createGrpc(watchHub, log);
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
+        HttpServices http =
+                new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser, v2, console);
         ClientEndpoints endpoints = new ClientEndpoints(
                         componentOptions, eventLoops, connectionLimits, tls.clients(), log)
-                .open(
-                        grpc,
-                        inProcessServer,
-                        new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser, v2));
+                .open(grpc, inProcessServer, http);
         clientResources.register(endpoints::close);
         resources.register(() -> endpoints.drain(() -> {
             services.endStreams();
             v2.endWatches();
+            console.endStreams();
         }));
         return endpoints;
-    }
-
-    /** Also starts the detector that ends the streams which require a leader when there is none. */
-    private List<ServerInterceptor> createInterceptors(GrpcServiceSet services) {
-        LeaderRequiredInterceptor leaderRequired = new LeaderRequiredInterceptor();
-        Runnable onLeaderLost = () -> {
-            watchHub.leaderLost();
-            leaderRequired.leaderLost();
-        };
-        BooleanSupplier hasLeader = () -> leader() != 0;
-        new LeaderLossDetector(hasLeader, onLeaderLost)
-                .start(pools.timer(), options.raft().election());
-        return List.of(
-                new LearnerInterceptor(member::isLearner),
-                new ClientMetadataInterceptor(hasLeader),
-                leaderRequired,
-                new AuthInterceptor(
-                        services.definitions(),
-                        member,
-                        authenticator,
-                        auditLog,
-                        options.service().limits().maxTxnOps()));
     }
 
     /** The port of the first client URL. */

@@ -33,6 +33,18 @@ final class ArchitectureTest {
             .allow("peer.connection", "tls", "receive", "http.exchange", "listen", "peer.codec")
             .allow("peer", "receive", "http.exchange", "http.health", "peer.codec", "peer.connection")
             .allow("peer.handler", "http.exchange")
+            .allow("console.cluster", "metrics", "tls", "peer.client", "http.exchange")
+            .allow("console.page", "console.cluster")
+            .allow(
+                    "console",
+                    "console.page",
+                    "console.cluster",
+                    "auth",
+                    "config",
+                    "logging",
+                    "http.exchange",
+                    "http.gateway",
+                    "peer.client")
             .allow(
                     "telemetry",
                     "logging",
@@ -48,6 +60,7 @@ final class ArchitectureTest {
             .allow("adapter", "http.health", "metrics", "coordination", "peer.client", "peer", "bootstrap")
             .allow(
                     "endpoint",
+                    "console",
                     "auth",
                     "tls",
                     "logging",
@@ -77,6 +90,9 @@ final class ArchitectureTest {
             .allow(
                     PackageMap.ENTRANCE,
                     "v2",
+                    "console",
+                    "console.page",
+                    "console.cluster",
                     "auth",
                     "tls",
                     "logging",

@@ -158,4 +158,9 @@ public final class DataDir {
             throw new UnusableDataDirException(broken.reason());
         }
     }
+
+    /** The file in which the console notes when this member applied which revision. */
+    public Path timeline() {
+        return member().resolve("timeline");
+    }
 }

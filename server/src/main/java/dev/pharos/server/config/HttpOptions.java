@@ -9,6 +9,7 @@ import java.util.List;
  * @param hostWhitelist host names that plaintext requests may use; {@code *} allows all
  * @param jsonGateway whether to serve the JSON gateway under {@code /v3/}
  * @param v2Api whether to serve etcd's v2 API under {@code /v2/}
+ * @param console whether to serve the web console under {@code /ui/}, and discovery for Prometheus
  * @param metrics which metrics to record: the flag {@code --metrics}
  */
 public record HttpOptions(
@@ -16,6 +17,7 @@ public record HttpOptions(
         List<String> hostWhitelist,
         boolean jsonGateway,
         boolean v2Api,
+        boolean console,
         MetricsDetail metrics) {
     /** The level of detail of the metrics. */
     public enum MetricsDetail {

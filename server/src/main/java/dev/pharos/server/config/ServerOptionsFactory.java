@@ -168,6 +168,7 @@ final class ServerOptionsFactory {
                 values.names("host-whitelist"),
                 values.isTrue("enable-grpc-gateway"),
                 values.isTrue("enable-v2"),
+                values.isTrue("enable-console"),
                 values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC);
     }
 

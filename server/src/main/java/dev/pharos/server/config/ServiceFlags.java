@@ -63,7 +63,8 @@ final class ServiceFlags {
                         flag("cors", ORIGINS, "*", "Origins from which browsers may call."),
                         flag("host-whitelist", NAMES, "*", "Host names that HTTP requests without TLS may use."),
                         flag("enable-grpc-gateway", BOOL, "true", "Serve JSON over HTTP under /v3/."),
-                        flag("enable-v2", BOOL, "true", "Serve etcd's v2 API under /v2/.")));
+                        flag("enable-v2", BOOL, "true", "Serve etcd's v2 API under /v2/."),
+                        flag("enable-console", BOOL, "true", "Serve the web console under /ui/, and /sd/prometheus.")));
     }
 
     static FlagGroup storage() {

@@ -5,6 +5,7 @@ import dev.pharos.server.config.HttpOptions;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServiceOptions.KeepAliveOptions;
 import dev.pharos.server.config.ServiceOptions.SocketOptions;
+import dev.pharos.server.console.WebConsole;
 import dev.pharos.server.http.HttpAccessPolicy;
 import dev.pharos.server.http.HttpRouter;
 import dev.pharos.server.http.HttpRouter.Monitoring;
@@ -68,12 +69,16 @@ public final class ClientEndpoints {
         this.budget = componentOptions.clientBudget(new RejectedConnectionLog(log, "clients"));
     }
 
-    /** The HTTP content for clients: health checks and metrics, the memory limit for JSON responses, the v2 API. */
+    /**
+     * The HTTP content for clients: health checks and metrics, the memory limit for JSON responses, the v2 API, the
+     * console.
+     */
     public record HttpServices(
             Monitoring monitoring,
             ResponseMemoryLimiter jsonMemory,
             Predicate<SSLSession> namesUser,
-            RequestHandler v2) {}
+            RequestHandler v2,
+            WebConsole console) {}
 
     /**
      * Opens all listeners, or none if one fails.
@@ -116,7 +121,9 @@ public final class ClientEndpoints {
                         services.jsonMemory()))
                 : Optional.empty();
         HttpRouter withoutV2 = HttpRouter.forClients(monitoring, gateway, access);
-        HttpRouter router = http.v2Api() ? withoutV2.withV2(services.v2()) : withoutV2;
+        HttpRouter apis = http.v2Api() ? withoutV2.withV2(services.v2()) : withoutV2;
+        HttpRouter router =
+                http.console() ? apis.withConsole(services.console().start(inProcessServer.channel(), gateway)) : apis;
         List<ServerUrl> clients = options.member().urls().listenClient();
         List<ServerUrl> httpOnly = options.member().urls().listenClientHttp();
         List<ServerUrl> metrics = options.member().urls().listenMetrics();
@@ -179,6 +186,9 @@ public final class ClientEndpoints {
                     .with("traffic", traffic)
                     .with("address", url.address())
                     .write();
+            if (traffic.contains("http") && options.service().http().console() && !url.isUnix()) {
+                log.info("serving the web console").with("url", url + "/ui/").write();
+            }
         }
     }
 

@@ -62,7 +62,9 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final ClusterOperations cluster;
     private final SnapshotStreamer snapshots;
     private final RequestHandler peerApi;
+    private final LeaseOperations leaseOperations;
     private final LeaseService leases;
+    private final long quotaBytes;
     private final WatchHub hub;
     private final List<ServerServiceDefinition> definitions;
 
@@ -96,7 +98,9 @@ public final class GrpcServiceSet implements AutoCloseable {
         LeaderForwarder leaderForwarder =
                 new LeaderForwarder(member, context.leaderClient(), componentOptions.requestTimeout());
         LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
+        this.leaseOperations = leases;
         this.leases = new LeaseService(leases);
+        this.quotaBytes = quota.quotaBytes();
         this.hub = hub;
         this.cluster = new ClusterOperations(
                 member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
@@ -157,6 +161,14 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     public KvOperations kv() {
         return kv;
+    }
+
+    public LeaseOperations leases() {
+        return leaseOperations;
+    }
+
+    public long quotaBytes() {
+        return quotaBytes;
     }
 
     public ClusterOperations cluster() {

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Routes HTTP/1.1 requests to the pages for monitoring, the JSON gateway and the v2 API. Each kind of listener has
- * its own router. Immutable.
+ * Routes HTTP/1.1 requests to the pages for monitoring, the JSON gateway, the v2 API and the console. Each kind of
+ * listener has its own router. Immutable.
  */
 public final class HttpRouter implements RequestHandler {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -34,13 +34,16 @@ public final class HttpRouter implements RequestHandler {
     private final Map<String, RequestHandler> pages;
     private final Optional<JsonGateway> gateway;
     private final Optional<RequestHandler> v2;
+    private final Optional<RequestHandler> console;
     private final Optional<HttpAccessPolicy> access;
 
     private HttpRouter(
             Map<String, RequestHandler> pages,
             Optional<JsonGateway> gateway,
             Optional<RequestHandler> v2,
+            Optional<RequestHandler> console,
             Optional<HttpAccessPolicy> access) {
+        this.console = console;
         this.v2 = v2;
         this.pages = Map.copyOf(pages);
         this.gateway = gateway;
@@ -60,17 +63,23 @@ public final class HttpRouter implements RequestHandler {
         Map<String, RequestHandler> pages = monitoringPages(monitoring);
         pages.put("/version", new VersionPage(monitoring.member()));
         pages.put("/debug/vars", new BackgroundPageHandler(VARS_TYPE, DebugVars::write, monitoring.executor()));
-        return new HttpRouter(pages, gateway, Optional.empty(), Optional.of(access));
+        return new HttpRouter(pages, gateway, Optional.empty(), Optional.empty(), Optional.of(access));
     }
 
     /** Creates the router for metrics URLs, which serve only monitoring pages, without access checks. */
     public static HttpRouter forMonitoring(Monitoring monitoring) {
-        return new HttpRouter(monitoringPages(monitoring), Optional.empty(), Optional.empty(), Optional.empty());
+        return new HttpRouter(
+                monitoringPages(monitoring), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Returns a router that also passes the requests under {@code /v2/} to a handler. */
     public HttpRouter withV2(RequestHandler handler) {
-        return new HttpRouter(pages, gateway, Optional.of(handler), access);
+        return new HttpRouter(pages, gateway, Optional.of(handler), console, access);
+    }
+
+    /** Returns a router that also passes the requests for the console and for Prometheus' discovery to a handler. */
+    public HttpRouter withConsole(RequestHandler handler) {
+        return new HttpRouter(pages, gateway, v2, Optional.of(handler), access);
     }
 
     private static Map<String, RequestHandler> monitoringPages(Monitoring monitoring) {
@@ -98,6 +107,10 @@ public final class HttpRouter implements RequestHandler {
                 exchange.respond(HttpAccessPolicy.misdirected(host));
                 return ExchangeListener.IGNORING;
             }
+            // Before CORS: no other origin may use the console.
+            if (console.isPresent() && isForConsole(exchange.head().path())) {
+                return console.get().handle(exchange);
+            }
             access.get().addCorsHeaders(exchange);
             if (exchange.head().method().equals("OPTIONS")) {
                 exchange.respond(CompleteHttpResponse.empty(200));
@@ -105,6 +118,10 @@ public final class HttpRouter implements RequestHandler {
             }
         }
         return route(exchange);
+    }
+
+    private static boolean isForConsole(String path) {
+        return path.startsWith("/ui/") || path.equals("/ui") || path.equals("/sd/prometheus");
     }
 
     private ExchangeListener route(HttpServerExchange exchange) {

@@ -7,6 +7,8 @@ import dev.pharos.server.metrics.instrument.Histogram;
 import dev.pharos.server.metrics.instrument.LabelledMetric;
 import dev.pharos.server.metrics.instrument.MetricRegistry;
 import dev.pharos.wire.error.GoStatusText;
+import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -40,6 +42,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
     private final Counter sentBytes;
     private final ClientVersionCounter unaryRequests;
     private final ClientVersionCounter streamRequests;
+    private final RequestLatencies latencies = new RequestLatencies();
     private final ServerStreamTracer bytesOnly = new ByteTracer();
     private final ConcurrentHashMap<String, Method> methods = new ConcurrentHashMap<>();
 
@@ -91,6 +94,11 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         slowCalls = new SlowCalls(threshold.toNanos(), listener);
     }
 
+    /** The durations of the unary calls for keys and leases. Calls such as those for locks wait on purpose. */
+    public RequestLatencies latencies() {
+        return latencies;
+    }
+
     /** Starts to count the methods of these services. Their series appear immediately, with the value 0. */
     public void track(Collection<ServiceDescriptor> services) {
         for (ServiceDescriptor service : services) {
@@ -134,6 +142,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         private final ClientVersionCounter requests;
         private final String fullName;
         private final boolean isUnary;
+        private final boolean isForKeysOrLeases;
 
         Method(MethodDescriptor<?, ?> descriptor) {
             String type = label(descriptor.getType());
@@ -150,6 +159,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
             }
             fullName = descriptor.getFullMethodName();
             isUnary = descriptor.getType() == MethodType.UNARY;
+            isForKeysOrLeases = service.equals(KVGrpc.SERVICE_NAME) || service.equals(LeaseGrpc.SERVICE_NAME);
             requests = isUnary ? unaryRequests : streamRequests;
         }
     }
@@ -229,6 +239,9 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
 
         @Override
         void onEnd(long nanos) {
+            if (method.isForKeysOrLeases) {
+                latencies.record(nanos);
+            }
             SlowCalls slow = slowCalls;
             if (nanos > slow.nanos()) {
                 slow.listener().accept(new SlowCall(method.fullName, nanos, requestBytes, answerBytes, remote()));

@@ -98,4 +98,9 @@ public record MemoryBudget(long heapBytes) {
     BackendOptions backend() {
         return BackendOptions.defaults();
     }
+
+    /** The memory for responses of the console that browsers haven't read yet; enough for a key's largest page. */
+    public long consoleResponseBytes() {
+        return Math.max(12L << 20, heapBytes / 32);
+    }
 }

@@ -4,6 +4,7 @@ import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.SecurityMetrics;
 import dev.pharos.wire.tls.PemFiles;
@@ -12,7 +13,9 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -102,6 +105,17 @@ public final class MemberTls implements AutoCloseable {
 
     private static boolean expiresSoon(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant().isBefore(Instant.now().plus(WARNING_AHEAD));
+    }
+
+    /** Returns the certificate of each file that expires first, by its use, such as {@code server for clients}. */
+    public Map<String, X509Certificate> firstToExpire() {
+        Map<String, X509Certificate> certificates = new LinkedHashMap<>();
+        for (TlsContext context : List.of(clients, peers)) {
+            context.refresh()
+                    .firstToExpire()
+                    .forEach((use, certificate) -> certificates.put(use + " for " + context.name(), certificate));
+        }
+        return certificates;
     }
 
     public TlsContext clients() {

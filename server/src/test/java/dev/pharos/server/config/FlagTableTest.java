@@ -81,6 +81,7 @@ class FlagTableTest {
                 .filteredOn(name -> !etcdFlags.contains(name))
                 .containsExactlyInAnyOrder(
                         "port-offset",
+                        "enable-console",
                         "max-connections-per-address",
                         "audit-log",
                         "audit-log-max-size",

@@ -43,6 +43,9 @@ import java.util.function.Function;
  * member rejected the request, and with {@link PeerUnreachableException} if none responded. Thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
+    /** Where a member serves its report for the console. etcd has no such path. */
+    public static final String REPORT_PATH = "/members/report";
+
     private static final String PROTOBUF = "application/protobuf";
     private static final int THREADS = 2;
     private static final int OK = 200;
@@ -95,6 +98,13 @@ public final class PeerClient implements AutoCloseable {
                         .thenApply(response -> parseJson(
                                 response,
                                 body -> body.getAsJsonObject().get(field).getAsString())));
+    }
+
+    /** Fetches what a member reports for the console, as JSON. Members of etcd reject this request. */
+    public CompletableFuture<String> report(ClusterMember member) {
+        return tryInTurn(
+                member.peerUrls(),
+                url -> get(url + REPORT_PATH).thenApply(response -> new String(response.body(), UTF_8)));
     }
 
     /** Asks the leader to promote a learner to a voting member. */

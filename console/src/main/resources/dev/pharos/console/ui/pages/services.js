@@ -1,0 +1,204 @@
+import { call } from '../api.js';
+import { gatewayKey, toBase64, utf8 } from '../bytes.js';
+import { Badge, Card, Countdown, Empty, Field, Incomplete, ParamInput, Table, Tags, Time, confirmChange } from '../components.js';
+import { linkTo, linkToKey, linkWith } from '../route.js';
+import { formatNumber, formatSeconds, t } from '../text.js';
+import { html } from '../view.js';
+
+const STATUSES = {
+  up: () => [t('up'), 'good'],
+  warming: () => [t('warming'), 'warning'],
+  degraded: () => [t('degraded'), 'warning'],
+  failing: () => [t('failing'), 'bad'],
+  draining: () => [t('draining'), 'warning'],
+  maintenance: () => [t('maintenance'), ''],
+  malformed: () => [t('malformed'), 'bad'],
+};
+
+const CAUSES = {
+  registered: () => [t('registered'), 'good'],
+  left: () => [t('left'), ''],
+  expired: () => [t('lease expired'), 'bad'],
+  revoked: () => [t('lease revoked'), 'warning'],
+  removed: () => [t('removed by hand'), 'warning'],
+  unknown: () => [t('gone'), ''],
+};
+
+function Status({ status, count }) {
+  const [name, tone] = STATUSES[status]();
+  return html`<${Badge} tone=${tone}>${count === undefined ? name : `${formatNumber(count)} ${name}`}<//>`;
+}
+
+/** Runs an operation on an instance's override, unless somebody else has changed that since the page showed it. */
+async function changeOverride(instance, operation) {
+  const compare = { key: gatewayKey(instance.overrideKey), target: 'MOD', mod_revision: instance.override?.modRevision ?? 0 };
+  const { succeeded } = await call('kv/txn', { compare: [compare], success: [operation] });
+  if (!succeeded) throw new Error(t('Somebody else has just changed this. Cancel, and look at it again.'));
+}
+
+/** Like `pharos-discover`, it keeps the other part of an override, and an expiry ends all of it. */
+function askForOverride(instance, { title, explanation, field, changeOf }) {
+  const before = instance.override ?? {};
+  confirmChange({
+    title,
+    submit: t('Apply'),
+    body: html`<p>${explanation}</p>
+      ${field}
+      <${Field} label=${t('Reason')}><input name="reason" defaultValue=${before.reason} /><//>
+      <${Field} label=${t('Undo automatically')} hint=${t('Until then, the override also stays when the instance restarts.')}>
+        <select name="seconds">
+          <option value="">${t('never')}</option>
+          ${[300, 1800, 7200, 86400].map(seconds => html`<option value=${seconds}>
+            ${t('after {duration}', { duration: formatSeconds(seconds) })}
+          </option>`)}
+        </select>
+      <//>`,
+    async action(fields) {
+      const override = { status: before.status, weight: before.weight, ...changeOf(fields), reason: fields.reason };
+      const lease = fields.seconds ? (await call('lease/grant', { TTL: fields.seconds })).ID : 0;
+      const value = toBase64(utf8(JSON.stringify(override)));
+      await changeOverride(instance, { request_put: { key: gatewayKey(instance.overrideKey), value, lease } });
+    },
+  });
+}
+
+function ResetButton({ instance }) {
+  const reset = () => confirmChange({
+    title: t('Reset {id}', instance),
+    submit: t('Reset'),
+    body: html`<p>${t('The status and the weight that the instance reports apply again.')}</p>`,
+    action: () => changeOverride(instance, { request_delete_range: { key: gatewayKey(instance.overrideKey) } }),
+  });
+  return html`<button onClick=${reset}>${t('Reset')}</button>`;
+}
+
+function Actions({ instance, isLast }) {
+  const warning = isLast && html` <strong>${t('No other instance on this page takes calls.')}</strong>`;
+  const drain = () => askForOverride(instance, {
+    title: t('Drain {id}', instance),
+    explanation: [t('The instance finishes its calls and gets no new ones.'), warning],
+    changeOf: () => ({ status: 'draining' }),
+  });
+  const maintain = () => askForOverride(instance, {
+    title: t('Put {id} into maintenance', instance),
+    explanation: [t('The instance gets no calls.'), warning],
+    changeOf: () => ({ status: 'maintenance' }),
+  });
+  const weigh = () => askForOverride(instance, {
+    title: t('Change the weight of {id}', instance),
+    explanation: t('Calls are shared in proportion to the weights. The default is 100, and 0 stops the calls.'),
+    field: html`<${Field} label=${t('Weight')}>
+      <input name="weight" type="number" min="0" max="1000000" required defaultValue=${instance.weight} />
+    <//>`,
+    changeOf: fields => ({ weight: Number(fields.weight) }),
+  });
+  return instance.isWritable && html`<div class="actions">
+    <button onClick=${drain}>${t('Drain')}</button>
+    <button onClick=${maintain}>${t('Maintenance')}</button>
+    <button onClick=${weigh}>${t('Weight')}</button>
+    ${instance.override && html`<${ResetButton} instance=${instance} />`}
+  </div>`;
+}
+
+function Override({ override }) {
+  return override && html`<small>
+    ${t('set by an operator')}${override.reason && `: ${override.reason}`}
+    ${override.expires && html`<br />${t('ends in')} <${Countdown} until=${override.expires} />`}
+  </small>`;
+}
+
+const pairs = object => Object.entries(object ?? {}).map(([name, value]) => `${name}=${value}`);
+
+/** Labels that add themselves to the filter. */
+function Labels({ terms, filter }) {
+  return html`<span class="tags">${terms.map(([term, text]) => /\s/.test(term)
+    ? html`<span>${text}</span>`
+    : html`<a href=${linkWith({ filter: [...new Set([...filter.split(/\s+/), term])].join(' ').trim() })}>${text}</a>`)}</span>`;
+}
+
+function Instances({ data, params, canChange }) {
+  const filter = params.filter ?? '';
+  const label = name => instance => instance[name]
+    ? html`<${Labels} filter=${filter} terms=${[[`${name}=${instance[name]}`, instance[name]]]} />` : '–';
+  const labels = ({ tags = [], metadata }) => html`<${Labels} filter=${filter}
+    terms=${[...tags.map(tag => [`tag=${tag}`, tag]), ...pairs(metadata).map(pair => [pair, pair])]} />`;
+  const available = data.services[0].available;
+  return html`<${Table} rows=${data.instances} keyOf=${instance => instance.id} columns=${[
+    [t('Instance'), instance => html`<a href=${linkToKey(instance.key)}><strong>${instance.id}</strong></a>
+      <small class="mono">${instance.host} ${pairs(instance.ports).join(' ')}</small>`],
+    [t('Status'), instance => html`<${Status} status=${instance.status} /><${Override} override=${instance.override} />`],
+    [t('Weight'), instance => formatNumber(instance.weight), 'number'],
+    [t('Zone'), label('zone')],
+    [t('Version'), label('version')],
+    [t('Tags and metadata'), labels],
+    [t('Registered'), instance => html`<${Time} millis=${instance.since} />`],
+    canChange && [t('Actions'), instance => html`<${Actions} instance=${instance} isLast=${instance.takesCalls && available === 1} />`],
+  ]} />`;
+}
+
+function Services({ services, filter }) {
+  return html`<${Table} rows=${services} keyOf=${service => service.name} classOf=${service => (service.available ? '' : 'bad')} columns=${[
+    [t('Service'), ({ name }) => html`<a href=${linkTo('services', { service: name, filter })}><strong>${name}</strong></a>`],
+    [t('Taking calls'), ({ available, instances }) => html`<span class="dot ${available === instances ? 'good' : available ? 'warning' : 'bad'}"></span>
+      ${formatNumber(available)} / ${formatNumber(instances)}`],
+    [t('Status'), ({ statuses }) => html`<div class="actions">
+      ${Object.keys(STATUSES).filter(status => statuses[status]).map(status => html`<${Status} status=${status} count=${statuses[status]} />`)}
+    </div>`],
+    [t('Zones'), service => html`<${Tags} values=${service.zones} />`],
+    [t('Versions'), service => html`<${Tags} values=${service.versions} />`],
+  ]} />`;
+}
+
+function NoInstances({ params, status }) {
+  if (params.filter) {
+    return html`<${Empty} title=${t('No instance matches the filter')}
+      hint=${t('Use words, or terms such as zone=a, tag=canary, status=up or a metadata key with its value.')} />`;
+  }
+  return html`<${Empty} title=${status.isRoot ? t('No instance is registered') : t('No instance that you may see is registered')}
+    hint=${t('Call DiscoveryClient.register in Java, or register any program:')}
+    command="pharos-discover register ${params.service ?? 'orders'} --port http=8080" />`;
+}
+
+function Events({ events, status }) {
+  const cause = event => {
+    const [name, tone] = CAUSES[event.cause]();
+    return html`<${Badge} tone=${tone}>${name}<//> ${event.user && html`<span class="muted">${t('by {user}', event)}</span>`}`;
+  };
+  const before = ({ service, revision }) => revision > status.oldestRevision
+    && html`<a href=${linkTo('services', { service, revision: revision - 1, time: '' })}>${t('Show the moment before')}</a>`;
+  return events.length > 0 && html`<${Card} title=${t('Arrivals and departures')}>
+    <${Table} rows=${events} columns=${[
+      [t('When'), event => html`<${Time} millis=${event.time} />`, 'narrow'],
+      [t('Instance'), event => html`<strong>${event.service}</strong> ${event.id}`],
+      [t('Event'), cause],
+      [t('History'), before],
+    ]} />
+  <//>`;
+}
+
+export function ServicesPage({ data, params, status, canChange }) {
+  const title = params.service
+    ? html`<a href=${linkTo('services', { filter: params.filter })}>${t('All services')}</a> <span class="muted">/</span> ${params.service}`
+    : t('All services');
+  const filter = html`<${ParamInput} name="filter" label=${t('Filter')} placeholder=${t('Filter: orders zone=a tag=canary')} />`;
+  let list = html`<${NoInstances} params=${params} status=${status} />`;
+  if (data.services.length) {
+    list = params.service
+      ? html`<${Instances} data=${data} params=${params} canChange=${canChange} />`
+      : html`<${Services} services=${data.services} filter=${params.filter} />`;
+  }
+  return html`<${Incomplete} when=${data.isIncomplete} />
+    <${Card} title=${title} actions=${filter}>
+      ${list}
+      ${pairs(data.settings).length > 0 && html`<p class="card-foot">${t('Settings')} <${Tags} values=${pairs(data.settings)} /></p>`}
+    <//>
+    ${data.overridesWithoutInstance?.length > 0 && html`<${Card} title=${t('Overrides that wait for their instance')}>
+      <${Table} rows=${data.overridesWithoutInstance} columns=${[
+        [t('Instance'), instance => instance.id],
+        [t('Status'), ({ override }) => html`${override?.status && html`<${Status} status=${override.status} />`}<${Override} override=${override} />`],
+        [t('Weight'), ({ override }) => formatNumber(override?.weight), 'number'],
+        canChange && [t('Actions'), instance => instance.isWritable && instance.override && html`<${ResetButton} instance=${instance} />`],
+      ]} />
+    <//>`}
+    <${Events} events=${data.events} status=${status} />`;
+}

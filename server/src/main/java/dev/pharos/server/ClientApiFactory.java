@@ -1,0 +1,121 @@
+package dev.pharos.server;
+
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.V2Operations;
+import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.console.WebConsole;
+import dev.pharos.server.console.cluster.ClusterMonitor;
+import dev.pharos.server.console.cluster.DeletionLog;
+import dev.pharos.server.console.cluster.MemberReporter;
+import dev.pharos.server.console.page.LeaseExpiries;
+import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.endpoint.GrpcServiceSet;
+import dev.pharos.server.endpoint.ServiceContext;
+import dev.pharos.server.leadership.LeaderLossDetector;
+import dev.pharos.server.listen.GrpcServerConfig;
+import dev.pharos.server.listen.ResponseLimits;
+import dev.pharos.server.logging.AuditLog;
+import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.metrics.ServerMetrics;
+import dev.pharos.server.peer.PeerNetwork;
+import dev.pharos.server.peer.client.PeerClient;
+import dev.pharos.server.rpc.AuthInterceptor;
+import dev.pharos.server.rpc.ClientMetadataInterceptor;
+import dev.pharos.server.rpc.LeaderRequiredInterceptor;
+import dev.pharos.server.rpc.LearnerInterceptor;
+import dev.pharos.server.telemetry.SlowRequestLog;
+import dev.pharos.server.tls.MemberTls;
+import dev.pharos.server.v2.V2Api;
+import dev.pharos.server.v2.V2PeerStatistics;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Assembles the APIs that a member offers to clients: gRPC, the v2 API and the console. */
+record ClientApiFactory(
+        MemberContext member,
+        GrpcServiceSet services,
+        ServiceContext context,
+        ServerMetrics metrics,
+        Optional<AuditLog> auditLog) {
+
+    private ServerOptions options() {
+        return context.componentOptions().options();
+    }
+
+    GrpcServerConfig createGrpc(WatchHub watchHub, ServerLog log) {
+        metrics.grpc()
+                .track(services.definitions().stream()
+                        .map(ServerServiceDefinition::getServiceDescriptor)
+                        .toList());
+        metrics.grpc().onSlowCall(options().diagnostics().slowRequestThreshold(), new SlowRequestLog(log));
+        return new GrpcServerConfig(
+                services.definitions(),
+                createInterceptors(watchHub),
+                List.of(metrics.grpc()),
+                ResponseLimits.defaults(context.pools().readers()),
+                options().service().limits().maxTxnOps());
+    }
+
+    /** Also starts the detector that ends the streams which require a leader when there is none. */
+    private List<ServerInterceptor> createInterceptors(WatchHub watchHub) {
+        LeaderRequiredInterceptor leaderRequired = new LeaderRequiredInterceptor();
+        Runnable onLeaderLost = () -> {
+            watchHub.leaderLost();
+            leaderRequired.leaderLost();
+        };
+        BooleanSupplier hasLeader = () -> member.status().leader() != 0;
+        new LeaderLossDetector(hasLeader, onLeaderLost)
+                .start(context.pools().timer(), options().raft().election());
+        return List.of(
+                new LearnerInterceptor(member::isLearner),
+                new ClientMetadataInterceptor(hasLeader),
+                leaderRequired,
+                new AuthInterceptor(
+                        services.definitions(),
+                        member,
+                        context.authenticator(),
+                        auditLog,
+                        options().service().limits().maxTxnOps()));
+    }
+
+    /** Also starts the expiry of v2 keys, which other members may have written even if this one serves no v2 API. */
+    V2Api createV2(PeerNetwork network, V2PeerStatistics peerStatistics) {
+        V2Api v2 = new V2Api(new V2Api.Context(
+                V2Operations.start(
+                        member,
+                        options().storage().quotaBytes().orElse(0),
+                        network::lacksV2,
+                        context.pools().timer()),
+                services.cluster(),
+                peerStatistics,
+                context.authenticator(),
+                auditLog,
+                context.pools().readers(),
+                options().service().limits().maxRequestBytes(),
+                context.componentOptions().memory().v2ResponseBytes()));
+        metrics.v2().watchers.setSource(v2::watchCount);
+        return v2;
+    }
+
+    WebConsole createConsole(DataDir dataDir, MemberTls tls, PeerClient peers, DeletionLog deletions) {
+        MemberReporter reporter = new MemberReporter(
+                member,
+                dataDir.root(),
+                services.quotaBytes(),
+                tls,
+                metrics.grpc().latencies());
+        ClusterMonitor monitor =
+                new ClusterMonitor(member, reporter, peers, context.reachability(), dataDir.timeline());
+        return new WebConsole(new WebConsole.Context(
+                options(),
+                new Pages.Sources(member, monitor, deletions, new LeaseExpiries(member, services.leases())),
+                context.authenticator(),
+                auditLog,
+                context.componentOptions().memory().consoleResponseBytes()));
+    }
+}

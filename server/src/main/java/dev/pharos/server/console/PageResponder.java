@@ -1,0 +1,183 @@
+package dev.pharos.server.console;
+
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.backend.BackendClosedException;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.console.page.PageException;
+import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.console.page.Viewer;
+import dev.pharos.server.http.exchange.ExchangeListener;
+import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.server.http.gateway.JsonGateway;
+import dev.pharos.server.logging.AuditLog;
+import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.error.EtcdError;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Answers requests for the data of pages: identifies the user, renders the page, and audits it. Thread-safe. */
+final class PageResponder implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(PageResponder.class.getName());
+    private static final int THREADS = 2;
+    private static final int MAX_QUEUED_REQUESTS = 2048;
+    private static final int MAX_TARGET_CHARS = 16 * 1024;
+    private static final int MAX_AUDITED_CHARS = 1024;
+
+    private final MemberContext member;
+    private final Pages pages;
+    private final PageStreams streams;
+    private final ResponseSender sender;
+    private final Optional<AuditLog> auditLog;
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
+            new DefaultThreadFactory("console-read", true));
+
+    private interface Answer {
+        void send(Caller caller, Viewer viewer) throws InterruptedException;
+    }
+
+    PageResponder(
+            MemberContext member,
+            Pages pages,
+            PageStreams streams,
+            ResponseSender sender,
+            Optional<AuditLog> auditLog) {
+        this.member = member;
+        this.pages = pages;
+        this.streams = streams;
+        this.sender = sender;
+        this.auditLog = auditLog;
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Sends a page once, or as a stream of events if the client accepts that. */
+    ExchangeListener servePage(HttpServerExchange exchange, String page, CompletionStage<Caller> identified) {
+        Map<String, String> parameters = parametersOf(exchange);
+        // A search is too expensive to be repeated for every change.
+        if (page.equals("search")
+                || !exchange.head().header("Accept").orElse("").contains(PageStreams.CONTENT_TYPE)) {
+            serve(exchange, identified, (caller, viewer) -> {
+                Pages.Rendered rendered = pages.render(page, parameters, viewer);
+                sender.sendJson(
+                        exchange,
+                        rendered.data().with("revision", rendered.revision()).toString());
+            });
+            return ExchangeListener.IGNORING;
+        }
+        PageStreams.Subscriber subscriber = streams.newSubscriber(exchange);
+        serve(exchange, identified, (caller, viewer) -> subscriber.start(page, parameters, caller, viewer));
+        return subscriber;
+    }
+
+    /** A member that is cut off doesn't know that instances have come or gone, so it must not answer. */
+    void servePrometheus(HttpServerExchange exchange, CompletionStage<Caller> identified) {
+        Map<String, String> parameters = parametersOf(exchange);
+        if (member.status().leader() == 0) {
+            throw new PageException(503, "this member has no leader, so it doesn't know the current instances");
+        }
+        serve(
+                exchange,
+                identified.thenCompose(caller -> member.reads().confirm().thenApply(confirmed -> caller)),
+                (caller, viewer) -> sender.sendJson(
+                        exchange, pages.prometheusTargets(parameters, viewer, sender.budgetBytes() / 2)));
+    }
+
+    /** Empty parameters count as missing, and repeated ones are joined with commas. */
+    private static Map<String, String> parametersOf(HttpServerExchange exchange) {
+        if (exchange.target().length() > MAX_TARGET_CHARS) {
+            throw new PageException(
+                    414,
+                    "the console takes addresses of up to " + MAX_TARGET_CHARS
+                            + " characters; use etcdctl for such long keys");
+        }
+        Map<String, String> parameters = new TreeMap<>();
+        exchange.head().query().parameters().forEach((name, values) -> parameters.put(name, String.join(",", values)));
+        parameters.values().removeIf(String::isEmpty);
+        return parameters;
+    }
+
+    private void serve(HttpServerExchange exchange, CompletionStage<Caller> identified, Answer answer) {
+        CompletionStage<?> unused = identified
+                .thenAcceptAsync(caller -> answer(exchange, caller, answer), threads)
+                .exceptionally(failure -> {
+                    refuse(exchange, "", CompletionCause.of(failure));
+                    return null;
+                });
+    }
+
+    private void answer(HttpServerExchange exchange, Caller caller, Answer answer) {
+        String user = "";
+        try {
+            if (exchange.isConnected()) {
+                Viewer viewer = Viewer.of(member, caller);
+                user = viewer.user();
+                answer.send(caller, viewer);
+                audit(exchange, user, "OK");
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException failure) {
+            refuse(exchange, user, failure);
+        }
+    }
+
+    private void refuse(HttpServerExchange exchange, String user, Throwable failure) {
+        PageException explained = explain(failure);
+        audit(exchange, user, "HTTP " + explained.status());
+        exchange.respond(ResponseSender.error(explained));
+    }
+
+    private static PageException explain(Throwable failure) {
+        if (failure instanceof PageException explained) {
+            return explained;
+        }
+        if (failure instanceof RequestRejectedException rejected) {
+            EtcdError error = rejected.error();
+            if (error.wantsNewToken() || error == EtcdError.USER_EMPTY || error == EtcdError.AUTH_FAILED) {
+                return new PageException(
+                        401, "log in, or send a user's password or auth token (" + error.message() + ")");
+            }
+            return new PageException(error == EtcdError.COMPACTED ? 410 : 503, error.message());
+        }
+        if (failure instanceof RejectedExecutionException || failure instanceof BackendClosedException) {
+            return new PageException(503, "the console is busy; try again");
+        }
+        LOG.log(System.Logger.Level.ERROR, "can't render a page of the console", failure);
+        return new PageException(500, "the page failed; the member's log says why");
+    }
+
+    private void audit(HttpServerExchange exchange, String user, String result) {
+        auditLog.ifPresent(log -> {
+            String target = exchange.target();
+            Map<String, Object> record = new LinkedHashMap<>();
+            record.put("user", user);
+            record.put("address", JsonGateway.addressText(exchange.remoteAddress()));
+            record.put("call", "GET " + target.substring(0, Math.min(target.length(), MAX_AUDITED_CHARS)));
+            record.put("result", result);
+            record.values().remove("");
+            if (user.isEmpty() && member.auth().isEnabled()) {
+                log.writeAnonymous(record);
+            } else {
+                log.write(record);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,307 @@
+package dev.pharos.server.console;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.console.page.JsonFields;
+import dev.pharos.server.console.page.PageException;
+import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.console.page.Viewer;
+import dev.pharos.server.http.exchange.ExchangeListener;
+import dev.pharos.server.http.exchange.HttpServerExchange;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps open pages current with server-sent events. Thread-safe.
+ *
+ * <p>A stream carries states, not changes: it gets the whole page when that differs from the last one it got. So a slow
+ * browser or a burst of writes only skips states, and nothing is queued. Browsers of one user on the same page share
+ * one rendering, and all renderings together get a tenth of a processor.
+ */
+final class PageStreams implements AutoCloseable {
+    static final String CONTENT_TYPE = "text/event-stream";
+
+    private static final int MAX_STREAMS = 4000;
+    private static final long TICK_MILLIS = 100;
+    private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    /** Leases and members change without a new revision. */
+    private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Limits all streams together to 500 messages a second. */
+    private static final long INTERVAL_NANOS_PER_STREAM = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private static final int CPU_SHARE_DIVISOR = 10;
+    private static final long MAX_CPU_CREDIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final MemberContext member;
+    private final Pages pages;
+    private final ResponseSender sender;
+    private final boolean allowsChanges;
+    private final Semaphore freeStreams = new Semaphore(MAX_STREAMS);
+    private final Map<Subject, Feed> feeds = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("console-streams", true));
+    private final AtomicBoolean isTicking = new AtomicBoolean();
+    private volatile boolean isEnded;
+
+    /** The processor time that renderings may use now. Owned by the thread, like the field below. */
+    private long cpuCreditNanos = MAX_CPU_CREDIT_NANOS;
+
+    private long lastTickNanos = System.nanoTime();
+
+    /** What a stream shows, and to whom. */
+    private record Subject(String page, Map<String, String> parameters, String user) {}
+
+    /** The two events of a message. */
+    private record Update(ByteString status, ByteString page, long pageHash) {}
+
+    PageStreams(MemberContext member, Pages pages, ResponseSender sender, boolean allowsChanges) {
+        this.member = member;
+        this.pages = pages;
+        this.sender = sender;
+        this.allowsChanges = allowsChanges;
+    }
+
+    Subscriber newSubscriber(HttpServerExchange exchange) {
+        return new Subscriber(exchange);
+    }
+
+    private Update render(Subject subject, Viewer viewer) throws InterruptedException {
+        JsonFields page =
+                pages.render(subject.page(), subject.parameters(), viewer).data();
+        JsonFields status = pages.status()
+                .with("user", viewer.user())
+                .with("isRoot", viewer.isRoot())
+                .with("allowsChanges", allowsChanges);
+        ByteString pageEvent = event("page", page);
+        CRC32 checksum = new CRC32();
+        checksum.update(pageEvent.asReadOnlyByteBuffer());
+        return new Update(
+                event("status", status),
+                pageEvent,
+                checksum.getValue() << Integer.SIZE | Integer.toUnsignedLong(pageEvent.hashCode()));
+    }
+
+    private static ByteString event(String name, JsonFields data) {
+        return ByteString.copyFromUtf8("event: " + name + "\ndata: " + data + "\n\n");
+    }
+
+    private void scheduleTick() {
+        if (!feeds.isEmpty() && !isEnded && isTicking.compareAndSet(false, true)) {
+            Future<?> unused = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Refreshes the feeds that are due, those that have waited longest first, while there is processor time. */
+    private void tick() {
+        long now = System.nanoTime();
+        cpuCreditNanos = Math.min(MAX_CPU_CREDIT_NANOS, cpuCreditNanos + (now - lastTickNanos) / CPU_SHARE_DIVISOR);
+        lastTickNanos = now;
+        try {
+            List<Feed> due = feeds.values().stream()
+                    .filter(feed -> feed.isDue(now))
+                    .sorted(Comparator.comparingLong(feed -> feed.refreshedNanos - now))
+                    .toList();
+            for (int i = 0; i < due.size() && cpuCreditNanos > 0; i++) {
+                cpuCreditNanos -= due.get(i).refresh();
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } finally {
+            isTicking.set(false);
+            scheduleTick();
+        }
+    }
+
+    void endAll() {
+        isEnded = true;
+        feeds.values().forEach(Feed::end);
+    }
+
+    @Override
+    public void close() {
+        isEnded = true;
+        thread.shutdownNow();
+    }
+
+    /** The streams with one subject. Its other fields belong to the thread that refreshes it. */
+    private final class Feed {
+        final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
+        private final Subject subject;
+        private long refreshedNanos = System.nanoTime();
+        private long revision;
+        private long costNanos;
+
+        Feed(Subject subject) {
+            this.subject = subject;
+        }
+
+        /** An expensive page gets at most half of the share, so that the others stay current. */
+        boolean isDue(long now) {
+            long interval = member.store().revision() == revision ? IDLE_INTERVAL_NANOS : MIN_INTERVAL_NANOS;
+            long forStreams = INTERVAL_NANOS_PER_STREAM * (MAX_STREAMS - freeStreams.availablePermits());
+            return now - refreshedNanos >= Math.max(interval, Math.max(forStreams, 2 * CPU_SHARE_DIVISOR * costNanos));
+        }
+
+        /** Returns the processor time that it took. After a failure, each browser asks again and gets the reason. */
+        long refresh() throws InterruptedException {
+            long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+            revision = member.store().revision();
+            try {
+                Viewer viewer = null;
+                List<Subscriber> entitled = new ArrayList<>();
+                for (Subscriber subscriber : subscribers) {
+                    Optional<Viewer> identified = subscriber.identifyAs(subject.user());
+                    if (identified.isPresent()) {
+                        viewer = identified.get();
+                        entitled.add(subscriber);
+                    }
+                }
+                if (viewer != null) {
+                    Update update = render(subject, viewer);
+                    entitled.forEach(subscriber -> subscriber.offer(update));
+                }
+            } catch (RuntimeException failure) {
+                end();
+            }
+            refreshedNanos = System.nanoTime();
+            costNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNanos;
+            return costNanos;
+        }
+
+        void end() {
+            subscribers.forEach(Subscriber::end);
+        }
+    }
+
+    /** One stream. Its state belongs to the event loop of its exchange. */
+    final class Subscriber implements ExchangeListener {
+        private final HttpServerExchange exchange;
+        private volatile Caller caller = Caller.ANONYMOUS;
+        private @Nullable Subject subscribed;
+        private boolean isOver;
+        private boolean isWriting;
+
+        /** Stands for the last page, which isn't kept because it may be large. */
+        private long lastPageHash;
+
+        private Subscriber(HttpServerExchange exchange) {
+            this.exchange = exchange;
+        }
+
+        /**
+         * Renders the page for the first time on this thread, and starts the response.
+         *
+         * @throws RuntimeException if the page can't be shown; the response hasn't started then
+         */
+        void start(String page, Map<String, String> parameters, Caller identified, Viewer viewer)
+                throws InterruptedException {
+            Subject subject = new Subject(page, parameters, viewer.user());
+            Update first = render(subject, viewer);
+            caller = identified;
+            exchange.executor().execute(() -> subscribe(subject, first));
+        }
+
+        private void subscribe(Subject subject, Update first) {
+            if (isOver || !freeStreams.tryAcquire()) {
+                exchange.respond(ResponseSender.error(new PageException(
+                        503, "this member has " + MAX_STREAMS + " open pages already; use another one")));
+                return;
+            }
+            subscribed = subject;
+            feeds.compute(subject, (same, feed) -> {
+                Feed joined = feed == null ? new Feed(subject) : feed;
+                joined.subscribers.add(this);
+                return joined;
+            });
+            // nginx would otherwise collect the events.
+            exchange.startResponse(200, Map.of("Content-Type", CONTENT_TYPE, "X-Accel-Buffering", "no"));
+            write(first);
+            if (isEnded) {
+                end();
+            }
+            scheduleTick();
+        }
+
+        /** Checks the credentials again, and ends the stream if they no longer name this user. */
+        private Optional<Viewer> identifyAs(String user) {
+            Optional<Viewer> viewer;
+            try {
+                viewer = Optional.of(Viewer.of(member, caller))
+                        .filter(found -> found.user().equals(user));
+            } catch (RequestRejectedException expired) {
+                viewer = Optional.empty();
+            }
+            if (viewer.isEmpty()) {
+                end();
+            }
+            return viewer;
+        }
+
+        private void offer(Update update) {
+            exchange.executor().execute(() -> write(update));
+        }
+
+        /**
+         * Skips the update if the previous one is still unread, or there is no memory. The next one makes up for it.
+         */
+        private void write(Update update) {
+            if (isOver || isWriting) {
+                return;
+            }
+            ByteString message = update.pageHash() == lastPageHash
+                    ? update.status()
+                    : update.status().concat(update.page());
+            sender.reserve(exchange, message.size()).ifPresent(release -> {
+                isWriting = true;
+                lastPageHash = update.pageHash();
+                exchange.write(
+                        Unpooled.wrappedBuffer(
+                                message.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new)),
+                        () -> {
+                            isWriting = false;
+                            release.run();
+                        });
+            });
+        }
+
+        private void end() {
+            exchange.executor().execute(this::onDisconnect);
+        }
+
+        @Override
+        public void onDisconnect() {
+            isOver = true;
+            Subject subject = subscribed;
+            if (subject != null) {
+                subscribed = null;
+                feeds.computeIfPresent(subject, (same, feed) -> {
+                    feed.subscribers.remove(this);
+                    return feed.subscribers.isEmpty() ? null : feed;
+                });
+                freeStreams.release();
+                exchange.endResponse();
+            }
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package dev.pharos.server.console.page;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.stream.JsonReader;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.server.console.cluster.ClusterProblem;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * The page of the proxies: what each {@code haproxy-template --publish NAME} has written to the registry, and for one
+ * generation the keys that led to it. {@code docs/console-api.md} describes the keys.
+ */
+final class HaproxyPage {
+    private static final int MAX_PROXIES = 200;
+    private static final int MAX_CHANGES = 50;
+    private static final int MAX_GENERATION_BYTES = 4 << 20;
+    private static final int MAX_FILES = 100;
+    private static final int MAX_PORTS = 16;
+    private static final int MAX_ADDRESSES = 20_000;
+    private static final Pattern ADDRESS = Pattern.compile("[\\w.:\\[\\]-]++");
+    private static final String STATUS = "/status";
+
+    private final PageRequest request;
+    private final String prefix;
+
+    /** The status of one running {@code haproxy-template}. */
+    private record Proxy(String name, long lease, String problem, OptionalLong pinned, List<Generation> generations) {}
+
+    private record Generation(long number, long timeMillis, long revision, String how) {}
+
+    /** The keys of an instance. */
+    private record Source(String service, List<Bytes> keys) {}
+
+    private HaproxyPage(PageRequest request) {
+        this.request = request;
+        this.prefix = ServiceRegistry.folderOf(request) + ".haproxy/";
+    }
+
+    static JsonFields render(PageRequest request) {
+        HaproxyPage page = new HaproxyPage(request);
+        List<Proxy> proxies = page.proxies();
+        Optional<Proxy> selected = proxies.stream()
+                .filter(proxy -> request.text("proxy").isEmpty() || proxy.name().equals(request.text("proxy")))
+                .findFirst();
+        return new JsonFields()
+                .with("proxies", proxies.stream().map(page::describe).toList())
+                .with("selected", selected.map(Proxy::name))
+                .with(
+                        "generations",
+                        selected.map(proxy -> proxy.generations().stream()
+                                .map(HaproxyPage::describe)
+                                .toList()))
+                .with("generation", selected.flatMap(page::describeSelectedGeneration));
+    }
+
+    /** Returns the proxies that don't follow the registry. */
+    static List<ClusterProblem> problems(PageRequest request) {
+        return new HaproxyPage(request)
+                .proxies().stream()
+                        .filter(proxy ->
+                                !proxy.problem().isEmpty() || proxy.pinned().isPresent())
+                        .map(proxy -> new ClusterProblem(
+                                proxy.problem().isEmpty() ? "proxy-pinned" : "proxy-failing",
+                                false,
+                                Map.of("proxy", proxy.name())))
+                        .toList();
+    }
+
+    private List<Proxy> proxies() {
+        List<Proxy> proxies = new ArrayList<>();
+        request.keys().walk(KeyRange.prefix(Bytes.fromUtf8(prefix)), entry -> {
+            if (entry.key().endsWith(Bytes.fromUtf8(STATUS))) {
+                request.keys().get(entry.key()).flatMap(this::decode).ifPresent(proxies::add);
+            }
+            return proxies.size() < MAX_PROXIES && !request.isFull();
+        });
+        return proxies;
+    }
+
+    private Optional<Proxy> decode(EncodedKeyValue status) {
+        String key = status.key().toUtf8();
+        return ServiceRegistry.decode(
+                status.value(),
+                json -> new Proxy(
+                        request.counted(key.substring(prefix.length(), key.length() - STATUS.length())),
+                        status.lease(),
+                        request.counted(ServiceRegistry.string(json, "problem")),
+                        json.has("pinned") ? OptionalLong.of(json.get("pinned").getAsLong()) : OptionalLong.empty(),
+                        json.getAsJsonArray("generations").asList().stream()
+                                .map(JsonElement::getAsJsonObject)
+                                .map(generation -> new Generation(
+                                        generation.get("number").getAsLong(),
+                                        Instant.parse(generation.get("time").getAsString())
+                                                .toEpochMilli(),
+                                        generation.get("revision").getAsLong(),
+                                        request.counted(generation.get("how").getAsString())))
+                                .toList()));
+    }
+
+    private JsonFields describe(Proxy proxy) {
+        Bytes requestKey = Bytes.fromUtf8(prefix + proxy.name() + "/request");
+        return new JsonFields()
+                .with("name", proxy.name())
+                .with("problem", proxy.problem())
+                .with("pinned", proxy.pinned())
+                .with("lease", LeaseExpiries.text(proxy.lease()))
+                .with("requestKey", request.show(requestKey))
+                .with("hasOpenRequest", request.keys().get(requestKey).isPresent())
+                .with("isWritable", request.viewer().mayWrite(requestKey));
+    }
+
+    private static JsonFields describe(Generation generation) {
+        return new JsonFields()
+                .with("number", generation.number())
+                .with("time", generation.timeMillis())
+                .with("revision", generation.revision())
+                .with("how", generation.how());
+    }
+
+    /** Generations are listed newest first, and the newest is the default. */
+    private Optional<JsonFields> describeSelectedGeneration(Proxy proxy) {
+        OptionalLong wanted = request.number("generation");
+        List<Generation> fromSelected = proxy.generations().stream()
+                .dropWhile(generation -> generation.number() != wanted.orElse(generation.number()))
+                .toList();
+        if (fromSelected.isEmpty()) {
+            return Optional.empty();
+        }
+        Generation generation = fromSelected.get(0);
+        Optional<Generation> previous = fromSelected.stream().skip(1).findFirst();
+        Optional<Map<String, String>> files = files(proxy, generation);
+        Optional<KeyReader> registry = Optional.of(generation.revision())
+                .filter(revision -> revision >= Math.max(1, request.keys().compactRevision())
+                        && revision <= request.keys().revision())
+                .map(request.keys()::at);
+        return Optional.of(describe(generation)
+                .with("files", files)
+                .with("previousFiles", previous.flatMap(earlier -> files(proxy, earlier)))
+                .with(
+                        "changes",
+                        registry.flatMap(keys -> previous.map(earlier -> changesAfter(earlier.revision(), keys))))
+                .with("sources", registry.flatMap(keys -> files.map(texts -> sourcesOfLines(texts, keys)))));
+    }
+
+    /** Returns the texts by their paths; empty if they were too large to be published, or are malformed. */
+    private Optional<Map<String, String>> files(Proxy proxy, Generation generation) {
+        Bytes key = Bytes.fromUtf8(prefix + proxy.name() + "/generations/" + generation.number());
+        return request.keys().get(key).flatMap(pair -> {
+            try (InputStream in =
+                    new GZIPInputStream(new ByteArrayInputStream(pair.value().toByteArray()))) {
+                return Optional.of(readTexts(new String(in.readNBytes(MAX_GENERATION_BYTES), UTF_8)));
+            } catch (IOException | IllegalStateException malformed) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    private static Map<String, String> readTexts(String json) throws IOException {
+        Map<String, String> texts = new LinkedHashMap<>();
+        try (var reader = new JsonReader(new StringReader(json))) {
+            reader.beginObject();
+            while (reader.hasNext() && texts.size() < MAX_FILES) {
+                texts.put(reader.nextName(), reader.nextString());
+            }
+        }
+        return texts;
+    }
+
+    private List<JsonFields> changesAfter(long revision, KeyReader keys) {
+        KeyRange range = new ServiceRegistry(keys, ServiceRegistry.folderOf(request)).rangeOf("");
+        return keys.changes(range, MAX_CHANGES).stream()
+                .takeWhile(change -> change.revision() > revision && !request.isFull())
+                .map(change -> new JsonFields()
+                        .with("key", request.show(change.key()))
+                        .with("revision", change.revision())
+                        .with("change", KeysPage.kindOf(change)))
+                .toList();
+    }
+
+    /**
+     * Finds the keys behind the lines of the files, without knowing the template: a line with the address of an
+     * instance comes from its key and its override, and the heading of the section around it from the settings of its
+     * service.
+     *
+     * @return for each file, the keys by the number of the line
+     */
+    private Map<String, Map<Integer, Set<String>>> sourcesOfLines(Map<String, String> files, KeyReader keys) {
+        ServiceRegistry registry = new ServiceRegistry(keys, ServiceRegistry.folderOf(request));
+        Map<String, List<Source>> byAddress = new HashMap<>();
+        registry.forEachInstance("", instance -> {
+            List<Bytes> own = Stream.concat(
+                            Stream.of(instance.pair()),
+                            instance.override().map(ServiceRegistry.InstanceOverride::pair).stream())
+                    .map(pair -> pair.key().compact())
+                    .toList();
+            instance.registered()
+                    .ifPresent(registered -> registered.ports().values().stream()
+                            .limit(MAX_PORTS)
+                            .map(port -> ServiceRegistry.address(registered.host(), port))
+                            .forEach(address -> byAddress
+                                    .computeIfAbsent(address, first -> new ArrayList<>())
+                                    .add(new Source(instance.service(), own))));
+            return byAddress.size() < MAX_ADDRESSES && !keys.isOutOfTime();
+        });
+        Map<String, Map<Integer, Set<String>>> sources = new LinkedHashMap<>();
+        files.forEach((path, text) ->
+                sources.put(path, sourcesOfLines(text, byAddress, service -> keys.get(registry.settingsKey(service)))));
+        return sources;
+    }
+
+    private Map<Integer, Set<String>> sourcesOfLines(
+            String text, Map<String, List<Source>> byAddress, Function<String, Optional<EncodedKeyValue>> settings) {
+        Map<Integer, Set<String>> sources = new TreeMap<>();
+        BiConsumer<Integer, Bytes> add = (line, key) ->
+                sources.computeIfAbsent(line, first -> new LinkedHashSet<>()).add(request.show(key));
+        int number = 0;
+        int headingNumber = 1;
+        String heading = "";
+        for (Iterator<String> lines = text.lines().iterator(); lines.hasNext() && !request.isFull(); ) {
+            String line = lines.next();
+            number++;
+            if (!line.isEmpty() && Character.isLetter(line.charAt(0))) {
+                heading = line;
+                headingNumber = number;
+            }
+            for (Matcher address = ADDRESS.matcher(line); address.find(); ) {
+                for (Source source : inSection(byAddress.getOrDefault(address.group(), List.of()), heading)) {
+                    for (Bytes key : source.keys()) {
+                        add.accept(number, key);
+                    }
+                    Optional<EncodedKeyValue> pair =
+                            sources.containsKey(headingNumber) ? Optional.empty() : settings.apply(source.service());
+                    if (pair.isPresent()) {
+                        add.accept(headingNumber, pair.get().key());
+                    }
+                }
+            }
+        }
+        return sources;
+    }
+
+    /** If instances of several services have the same address, prefers the service that the section is named after. */
+    private static List<Source> inSection(List<Source> sources, String heading) {
+        List<Source> named = sources.stream()
+                .filter(source -> (heading + " ").contains(" " + source.service() + " "))
+                .toList();
+        return named.isEmpty() ? sources : named;
+    }
+}

@@ -1,0 +1,211 @@
+package dev.pharos.server.console.page;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the registered instances, in the layout and the format of the discovery client. */
+final class ServiceRegistry {
+    private static final String INSTANCES = "instances";
+    private static final String OVERRIDES = "adjustments";
+    private static final Set<String> AVAILABLE = Set.of("up", "warming", "degraded");
+    private static final Set<String> UNAVAILABLE = Set.of("failing", "draining", "maintenance");
+    private static final int DEFAULT_WEIGHT = 100;
+    private static final int MAX_JSON_BYTES = 256 * 1024;
+
+    private final KeyReader keys;
+    private final String folder;
+
+    /** What an operator has set for an instance, with the pair that says so. */
+    record InstanceOverride(EncodedKeyValue pair, Optional<String> status, Optional<Integer> weight, String reason) {}
+
+    /** What an instance says about itself. */
+    record Registered(
+            String host,
+            Map<String, Integer> ports,
+            String status,
+            int weight,
+            String zone,
+            String version,
+            List<String> tags,
+            Map<String, String> metadata) {}
+
+    /**
+     * An instance of a service.
+     *
+     * @param registered empty if the value is malformed; clients ignore such an instance
+     */
+    record Instance(
+            String service,
+            String id,
+            EncodedKeyValue pair,
+            Optional<Registered> registered,
+            Optional<InstanceOverride> override) {
+        String status() {
+            return registered
+                    .map(own -> override.flatMap(InstanceOverride::status).orElse(own.status()))
+                    .orElse("malformed");
+        }
+
+        int weight() {
+            return registered
+                    .map(own -> override.flatMap(InstanceOverride::weight).orElse(own.weight()))
+                    .orElse(0);
+        }
+
+        boolean takesCalls() {
+            return AVAILABLE.contains(status()) && weight() > 0;
+        }
+    }
+
+    /** The service and the instance that a key belongs to. */
+    record InstanceName(String service, String id) {}
+
+    ServiceRegistry(PageRequest request) {
+        this(request.keys(), folderOf(request));
+    }
+
+    ServiceRegistry(KeyReader keys, String folder) {
+        this.keys = keys;
+        this.folder = folder;
+    }
+
+    /** Returns the first part of the registry's keys. */
+    static String folderOf(PageRequest request) {
+        return request.text("folder").isEmpty() ? "discovery" : request.text("folder");
+    }
+
+    /** Returns the keys of a service, or of all services if the name is empty. */
+    KeyRange rangeOf(String service) {
+        return KeyRange.prefix(Bytes.fromUtf8(folder + "/" + (service.isEmpty() ? "" : service + "/")));
+    }
+
+    Bytes instanceKey(InstanceName name) {
+        return Bytes.fromUtf8(String.join("/", folder, name.service(), INSTANCES, name.id()));
+    }
+
+    Bytes overrideKey(String service, String id) {
+        return Bytes.fromUtf8(String.join("/", folder, service, OVERRIDES, id));
+    }
+
+    Bytes settingsKey(String service) {
+        return Bytes.fromUtf8(String.join("/", folder, service, "settings"));
+    }
+
+    /** Passes the instances of a service, or of all if the name is empty, to a visitor until it returns false. */
+    void forEachInstance(String service, Predicate<Instance> visitor) {
+        keys.scan(
+                rangeOf(service),
+                pair -> parseInstanceKey(pair.key())
+                        .map(name -> new Instance(
+                                name.service(), name.id(), pair, decodeInstance(pair.value()), overrideOf(name)))
+                        .map(visitor::test)
+                        .orElse(true));
+    }
+
+    Optional<InstanceName> parseInstanceKey(Bytes key) {
+        return parse(key, INSTANCES);
+    }
+
+    Optional<InstanceName> parseOverrideKey(Bytes key) {
+        return parse(key, OVERRIDES);
+    }
+
+    private Optional<InstanceName> parse(Bytes key, String type) {
+        String[] parts = key.toUtf8().substring(folder.length() + 1).split("/", -1);
+        return parts.length == 3 && parts[1].equals(type)
+                ? Optional.of(new InstanceName(parts[0], parts[2]))
+                : Optional.empty();
+    }
+
+    private Optional<InstanceOverride> overrideOf(InstanceName name) {
+        return keys.get(overrideKey(name.service(), name.id())).flatMap(ServiceRegistry::decodeOverride);
+    }
+
+    static Optional<InstanceOverride> decodeOverride(EncodedKeyValue pair) {
+        return decode(
+                pair.value(), json -> new InstanceOverride(pair, status(json), weight(json), string(json, "reason")));
+    }
+
+    static Optional<Registered> decodeInstance(Bytes value) {
+        return decode(
+                value,
+                json -> new Registered(
+                        json.get("host").getAsString(),
+                        entries(json.getAsJsonObject("ports"), JsonElement::getAsInt),
+                        status(json).orElse("up"),
+                        weight(json).orElse(DEFAULT_WEIGHT),
+                        string(json, "zone"),
+                        string(json, "version"),
+                        json.has("tags")
+                                ? json.getAsJsonArray("tags").asList().stream()
+                                        .map(JsonElement::getAsString)
+                                        .toList()
+                                : List.of(),
+                        entries(json.getAsJsonObject("metadata"), JsonElement::getAsString)));
+    }
+
+    Map<String, String> settingsOf(String service) {
+        return keys.get(settingsKey(service))
+                .flatMap(pair -> decode(pair.value(), json -> entries(json, JsonElement::getAsString)))
+                .orElse(Map.of());
+    }
+
+    /** Decodes a JSON object; empty if it is malformed in any way. Anyone may have written it. */
+    static <T> Optional<T> decode(Bytes value, Function<JsonObject, T> decoder) {
+        try {
+            return value.length() > MAX_JSON_BYTES
+                    ? Optional.empty()
+                    : Optional.of(
+                            decoder.apply(JsonParser.parseString(value.toUtf8()).getAsJsonObject()));
+        } catch (RuntimeException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> status(JsonObject json) {
+        Optional<String> status = Optional.ofNullable(json.get("status"))
+                .map(text -> text.getAsString().toLowerCase(Locale.ROOT));
+        if (status.isPresent() && !AVAILABLE.contains(status.get()) && !UNAVAILABLE.contains(status.get())) {
+            throw new IllegalArgumentException("unknown status");
+        }
+        return status;
+    }
+
+    private static Optional<Integer> weight(JsonObject json) {
+        Optional<Integer> weight = Optional.ofNullable(json.get("weight")).map(JsonElement::getAsInt);
+        if (weight.orElse(0) < 0) {
+            throw new IllegalArgumentException("negative weight");
+        }
+        return weight;
+    }
+
+    static String string(JsonObject json, String name) {
+        return json.has(name) ? json.get(name).getAsString() : "";
+    }
+
+    static <T> Map<String, T> entries(@Nullable JsonObject object, Function<JsonElement, T> decoder) {
+        Map<String, T> entries = new LinkedHashMap<>();
+        if (object != null) {
+            object.entrySet().forEach(entry -> entries.put(entry.getKey(), decoder.apply(entry.getValue())));
+        }
+        return entries;
+    }
+
+    /** Returns {@code host:port}, with brackets around an IPv6 address. */
+    static String address(String host, int port) {
+        return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    }
+}

@@ -1,0 +1,250 @@
+package dev.pharos.server.console.page;
+
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.server.console.cluster.DeletionLog.Cause;
+import dev.pharos.server.console.cluster.DeletionLog.Deletion;
+import dev.pharos.server.console.page.ServiceRegistry.Instance;
+import dev.pharos.server.console.page.ServiceRegistry.InstanceName;
+import dev.pharos.server.console.page.ServiceRegistry.InstanceOverride;
+import dev.pharos.server.console.page.ServiceRegistry.Registered;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The page of the services: their instances that match a filter, and the last arrivals and departures. */
+final class ServicesPage {
+    private static final int MAX_SERVICES = 1000;
+    private static final int MAX_INSTANCES = 200;
+    private static final int MAX_CHANGES = 200;
+    private static final int MAX_EVENTS = 20;
+
+    private final PageRequest request;
+    private final ServiceRegistry registry;
+    private final String service;
+    private final List<String> filter;
+    private final Map<String, Summary> summaries = new LinkedHashMap<>();
+    private final List<JsonFields> instances = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonFields>> overrideLeases = new ArrayList<>();
+    private boolean isIncomplete;
+
+    /** The instances of one service that match the filter. */
+    private static final class Summary {
+        private static final int MAX_LABELS = 8;
+
+        final Map<String, Integer> statuses = new TreeMap<>();
+        final Set<String> zones = new TreeSet<>();
+        final Set<String> versions = new TreeSet<>();
+        int instances;
+        int available;
+
+        void add(Instance instance, PageRequest request) {
+            instances++;
+            available += instance.takesCalls() ? 1 : 0;
+            statuses.merge(instance.status(), 1, Integer::sum);
+            instance.registered().ifPresent(own -> {
+                addLabel(zones, own.zone(), request);
+                addLabel(versions, own.version(), request);
+            });
+        }
+
+        private static void addLabel(Set<String> labels, String label, PageRequest request) {
+            if (!label.isEmpty() && labels.size() < MAX_LABELS && !request.isFull() && !labels.contains(label)) {
+                labels.add(request.counted(label));
+            }
+        }
+
+        JsonFields toJson(String name) {
+            return new JsonFields()
+                    .with("name", name)
+                    .with("instances", instances)
+                    .with("available", available)
+                    .with("statuses", statuses)
+                    .with("zones", zones)
+                    .with("versions", versions);
+        }
+    }
+
+    private ServicesPage(PageRequest request) {
+        this.request = request;
+        this.registry = new ServiceRegistry(request);
+        this.service = request.text("service");
+        this.filter = Stream.of(request.text("filter").toLowerCase(Locale.ROOT).split("\\s+"))
+                .filter(term -> !term.isEmpty())
+                .toList();
+    }
+
+    static JsonFields render(PageRequest request) throws InterruptedException {
+        ServicesPage page = new ServicesPage(request);
+        page.registry.forEachInstance(page.service, page::add);
+        JsonFields json = new JsonFields()
+                .with(
+                        "services",
+                        page.summaries.entrySet().stream()
+                                .map(each -> each.getValue().toJson(each.getKey()))
+                                .toList())
+                .with("events", page.events());
+        if (!page.service.isEmpty()) {
+            List<JsonFields> waiting = page.overridesWithoutInstance();
+            if (!request.isPast()) {
+                request.sources().leases().addTo(page.overrideLeases);
+            }
+            json.with("instances", page.instances)
+                    .with("overridesWithoutInstance", waiting)
+                    .with("settings", page.registry.settingsOf(page.service));
+        }
+        return json.with("isIncomplete", page.isIncomplete);
+    }
+
+    private boolean add(Instance instance) {
+        if (request.keys().isOutOfTime()) {
+            isIncomplete = true;
+            return false;
+        }
+        if (!filter.stream().allMatch(term -> matches(instance, term))) {
+            return true;
+        }
+        if (!summaries.containsKey(instance.service())) {
+            if (summaries.size() == MAX_SERVICES || request.isFull()) {
+                isIncomplete = true;
+                return false;
+            }
+            request.counted(instance.service());
+        }
+        summaries.computeIfAbsent(instance.service(), name -> new Summary()).add(instance, request);
+        if (!service.isEmpty()) {
+            if (instances.size() < MAX_INSTANCES && !request.isFull()) {
+                instances.add(describe(instance));
+            } else {
+                isIncomplete = true;
+            }
+        }
+        return true;
+    }
+
+    /** A term {@code name=value} must equal a label. Any other term may be part of one. */
+    private static boolean matches(Instance instance, String term) {
+        boolean isExact = term.contains("=");
+        return labels(instance)
+                .map(label -> label.toLowerCase(Locale.ROOT))
+                .anyMatch(label -> isExact ? label.equals(term) : label.indexOf(term, label.indexOf('=') + 1) >= 0);
+    }
+
+    private static Stream<String> labels(Instance instance) {
+        List<String> labels = new ArrayList<>(List.of(
+                "service=" + instance.service(),
+                "id=" + instance.id(),
+                "status=" + instance.status(),
+                "weight=" + instance.weight()));
+        instance.registered().ifPresent(own -> {
+            labels.addAll(List.of("host=" + own.host(), "zone=" + own.zone(), "version=" + own.version()));
+            own.tags().forEach(tag -> labels.add("tag=" + tag));
+            own.metadata().forEach((name, value) -> labels.add(name + "=" + value));
+        });
+        return labels.stream();
+    }
+
+    private JsonFields describe(Instance instance) {
+        JsonFields json = describe(new InstanceName(instance.service(), instance.id()), instance.override())
+                .with("key", request.show(instance.pair().key()))
+                .with("status", instance.status())
+                .with("weight", instance.weight())
+                .with("takesCalls", instance.takesCalls())
+                .with("since", request.timeOf(instance.pair().createRevision()));
+        instance.registered()
+                .ifPresent(own -> json.with("host", own.host())
+                        .with("ports", own.ports())
+                        .with("ownStatus", own.status())
+                        .with("zone", own.zone())
+                        .with("version", own.version())
+                        .with("tags", own.tags())
+                        .with("metadata", own.metadata()));
+        request.counted(json.toString());
+        return json;
+    }
+
+    private JsonFields describe(InstanceName name, Optional<InstanceOverride> override) {
+        Bytes overrideKey = registry.overrideKey(name.service(), name.id());
+        return new JsonFields()
+                .with("id", name.id())
+                .with("overrideKey", request.show(overrideKey))
+                .with("isWritable", request.viewer().mayWrite(overrideKey))
+                .with("override", override.map(this::describe));
+    }
+
+    private JsonFields describe(InstanceOverride override) {
+        JsonFields json = new JsonFields()
+                .with("status", override.status())
+                .with("weight", override.weight())
+                .with("reason", request.counted(override.reason()))
+                .with("modRevision", override.pair().modRevision());
+        if (override.pair().lease() != 0) {
+            overrideLeases.add(Map.entry(override.pair().lease(), json));
+        }
+        return json;
+    }
+
+    /** An override stays while its instance is gone, and would surprise whoever starts the instance again. */
+    private List<JsonFields> overridesWithoutInstance() {
+        List<JsonFields> overrides = new ArrayList<>();
+        request.keys().scan(KeyRange.prefix(registry.overrideKey(service, "")), pair -> {
+            registry.parseOverrideKey(pair.key())
+                    .filter(name ->
+                            request.keys().get(registry.instanceKey(name)).isEmpty())
+                    .ifPresent(name -> overrides.add(describe(name, ServiceRegistry.decodeOverride(pair))));
+            return overrides.size() < MAX_INSTANCES
+                    && !request.isFull()
+                    && !request.keys().isOutOfTime();
+        });
+        return overrides;
+    }
+
+    private List<JsonFields> events() {
+        return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
+                .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
+                .takeWhile(change -> !request.isFull())
+                .flatMap(change -> registry.parseInstanceKey(change.key()).map(name -> describe(change, name)).stream())
+                .limit(MAX_EVENTS)
+                .toList();
+    }
+
+    private JsonFields describe(Event change, InstanceName name) {
+        Optional<Deletion> deletion = change.isCreate()
+                ? Optional.empty()
+                : request.sources().deletions().find(change.revision());
+        return new JsonFields()
+                .with("service", request.counted(name.service()))
+                .with("id", request.counted(name.id()))
+                .with("revision", change.revision())
+                .with("time", request.timeOf(change.revision()))
+                .with(
+                        "cause",
+                        change.isCreate() ? "registered" : causeOfDeparture(change, deletion.map(Deletion::cause)))
+                .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
+    }
+
+    /** An instance that shuts down says {@code draining} before it deletes its key. */
+    private String causeOfDeparture(Event change, Optional<Cause> cause) {
+        boolean wasDraining = request.keys()
+                .before(change)
+                .flatMap(pair -> ServiceRegistry.decodeInstance(pair.value()))
+                .map(Registered::status)
+                .equals(Optional.of("draining"));
+        if (cause.isEmpty()) {
+            return wasDraining ? "left" : "unknown";
+        }
+        return switch (cause.get()) {
+            case LEASE_EXPIRED -> "expired";
+            case LEASE_REVOKED -> wasDraining ? "left" : "revoked";
+            case DELETED -> wasDraining ? "left" : "removed";
+        };
+    }
+}
