@@ -33,6 +33,7 @@
     <module>client-shaded</module>
     <module>discovery-client</module>
     <module>haproxy-template</module>
+    <module>console-tests</module>
     <module>samples</module>
     <module>etcdctl</module>
     <module>benchmarks</module>
@@ -99,6 +100,8 @@
     <slf4j.version>2.0.18</slf4j.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.6</jetcd.version>
+    <selenium.version>4.53.0</selenium.version>
+    <axe.version>4.10.2</axe.version>
 
     <!-- Checks -->
     <!-- Error Prone 2.43.0 and later don't run on JDK 17. -->
