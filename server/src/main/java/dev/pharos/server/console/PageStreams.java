@@ -1,5 +1,7 @@
 package dev.pharos.server.console;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -14,6 +16,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,23 +38,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stream carries states, not changes: it gets the whole page when that differs from the last one it got. So a slow
  * browser or a burst of writes only skips states, and nothing is queued. Browsers of one user on the same page share
- * one rendering, and all renderings together get a tenth of a processor.
+ * one rendering, and all renderings together get a twentieth of a processor.
  */
 final class PageStreams implements AutoCloseable {
     static final String CONTENT_TYPE = "text/event-stream";
 
     private static final int MAX_STREAMS = 4000;
+    private static final long MAX_FIRST_UPDATE_BYTES = 1 << 20;
     private static final long TICK_MILLIS = 100;
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     /** Leases and members change without a new revision. */
     private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Limits all streams together to 500 messages a second. */
-    private static final long INTERVAL_NANOS_PER_STREAM = TimeUnit.MILLISECONDS.toNanos(2);
+    /** Limits all streams together to 250 messages a second. */
+    private static final long INTERVAL_NANOS_PER_STREAM = TimeUnit.MILLISECONDS.toNanos(4);
 
-    private static final int CPU_SHARE_DIVISOR = 10;
-    private static final long MAX_CPU_CREDIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int CPU_SHARE_DIVISOR = 20;
+    private static final long MAX_CPU_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final MemberContext member;
     private final Pages pages;
@@ -61,6 +65,16 @@ final class PageStreams implements AutoCloseable {
     private final Map<Subject, Feed> feeds = new ConcurrentHashMap<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("console-streams", true));
+
+    /** All browsers connect at once when a member returns. The key has the revision of the users and roles. */
+    private final Cache<Map.Entry<Subject, Long>, Update> firstUpdates = Caffeine.newBuilder()
+            .expireAfterWrite(Duration.ofNanos(MIN_INTERVAL_NANOS))
+            .maximumWeight(MAX_FIRST_UPDATE_BYTES)
+            .weigher((Map.Entry<Subject, Long> key, Update update) ->
+                    update.status().size() + update.page().size())
+            .executor(Runnable::run)
+            .build();
+
     private final AtomicBoolean isTicking = new AtomicBoolean();
     private volatile boolean isEnded;
 
@@ -210,14 +224,19 @@ final class PageStreams implements AutoCloseable {
         }
 
         /**
-         * Renders the page for the first time on this thread, and starts the response.
+         * Renders the page on this thread, unless another stream has just done so, and starts the response.
          *
          * @throws RuntimeException if the page can't be shown; the response hasn't started then
          */
         void start(String page, Map<String, String> parameters, Caller identified, Viewer viewer)
                 throws InterruptedException {
             Subject subject = new Subject(page, parameters, viewer.user());
-            Update first = render(subject, viewer);
+            var key = Map.entry(subject, viewer.authRevision());
+            Update recent = firstUpdates.getIfPresent(key);
+            Update first = recent != null ? recent : render(subject, viewer);
+            if (recent == null) {
+                firstUpdates.put(key, first);
+            }
             caller = identified;
             exchange.executor().execute(() -> subscribe(subject, first));
         }

@@ -18,8 +18,9 @@ import java.util.Optional;
  *
  * @param user empty while authentication is disabled
  * @param permissions the current ones, also for pages about the past; empty while authentication is disabled
+ * @param authRevision the revision of the users and roles that the permissions are from
  */
-public record Viewer(String user, Optional<UserPermissions> permissions) {
+public record Viewer(String user, Optional<UserPermissions> permissions, long authRevision) {
     /**
      * Identifies a caller.
      *
@@ -28,7 +29,7 @@ public record Viewer(String user, Optional<UserPermissions> permissions) {
     public static Viewer of(MemberContext member, Caller caller) {
         AuthState state = member.auth();
         if (!state.isEnabled()) {
-            return new Viewer("", Optional.empty());
+            return new Viewer("", Optional.empty(), state.revision());
         }
         Authorizer authorizer = new Authorizer(state, member.applied().leases(), caller);
         authorizer.requireUser();
@@ -36,7 +37,7 @@ public record Viewer(String user, Optional<UserPermissions> permissions) {
         if (state.findUser(authorizer.user()).isEmpty()) {
             throw new RequestRejectedException(EtcdError.INVALID_AUTH_TOKEN);
         }
-        return new Viewer(authorizer.user(), Optional.of(state.permissionsOf(authorizer.user())));
+        return new Viewer(authorizer.user(), Optional.of(state.permissionsOf(authorizer.user())), state.revision());
     }
 
     public boolean isRoot() {
