@@ -38,6 +38,7 @@ public final class HttpServerExchange {
 
     // Netty's constants are in lower case, which scripts that search for headers don't expect.
     private static final String CONNECTION = "Connection";
+    private static final int PARAMETER_BYTES = 200;
 
     /** A body up to this size is copied behind the head: the kernel sends one buffer faster than two. */
     private static final int MAX_COPIED_BYTES = 16 * 1024;
@@ -330,8 +331,10 @@ public final class HttpServerExchange {
         return ended ? 0 : bufferedBytes + headBytes();
     }
 
-    private long headBytes() {
-        return request.decoderResult() instanceof HttpMessageDecoderResult sizes ? 2L * sizes.totalSize() : 0;
+    /** About how much memory the head uses. A short parameter takes much more as objects than as text. */
+    public long headBytes() {
+        long text = request.decoderResult() instanceof HttpMessageDecoderResult sizes ? 2L * sizes.totalSize() : 0;
+        return text + (long) PARAMETER_BYTES * head.query().count();
     }
 
     boolean hasBody() {

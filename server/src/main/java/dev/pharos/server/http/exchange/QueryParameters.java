@@ -15,6 +15,15 @@ public record QueryParameters(Map<String, List<String>> parameters) {
         }
     }
 
+    /** Returns the number of values of all parameters. */
+    public int count() {
+        int count = 0;
+        for (List<String> values : parameters.values()) {
+            count += values.size();
+        }
+        return count;
+    }
+
     public boolean has(String name) {
         return parameters.containsKey(name);
     }
