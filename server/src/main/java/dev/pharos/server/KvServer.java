@@ -329,7 +329,8 @@ public final class KvServer implements AutoCloseable {
                         watchHub,
                         leadership,
                         applyMetrics
-                                .andThen(deletions::onApplied)
+                                .andThen(deletions.observer(
+                                        store.replicatedState().store().revision()))
                                 .andThen((request, result) -> logins.accept(request, result)),
                         membership::follow),
                 componentOptions.membershipRules());

@@ -78,7 +78,10 @@ class ChangesTest {
         browser.awaitText("10.0.1.11:8080");
         assertThat(browser.text()).doesNotContain("Drain");
         browser.click("Allow changes");
-        browser.awaitText("Drain");
+        browser.click("Drain");
+        browser.awaitText("Undo automatically");
+        browser.run("location.hash += '&filter=1'");
+        browser.awaitNoText("Undo automatically");
         browser.click("Previous revision");
         browser.awaitText("Back to now");
         browser.awaitNoText("Drain");
@@ -112,7 +115,7 @@ class ChangesTest {
         browser.awaitText("set by an operator");
         browser.clickInRow("10.0.5.1", "Drain");
         browser.type("Reason", "new disk");
-        browser.choose("after 2 h 0 min");
+        browser.choose("after 2 h");
         browser.assertAccessible();
         browser.screenshot("services-drain");
         browser.confirm("Apply");
@@ -160,6 +163,8 @@ class ChangesTest {
         browser.awaitMatch("Back to now .* 10.0.6.1:8080 \\S+ http=8080 draining");
         browser.assertAccessible();
         browser.screenshot("services-past");
+        browser.open(url, "overview");
+        browser.awaitText("stock has lost its last instance");
     }
 
     @Test
@@ -284,7 +289,7 @@ class ChangesTest {
         browser.confirm("Apply");
         browser.click(
                 Long.toHexString(shop.client.kv().get("100%/订单").orElseThrow().lease()));
-        browser.awaitMatch("(9 min \\d+|10 min 0) s 10 min 0 s 100%/订单");
+        browser.awaitMatch("(9 min \\d+ s|10 min) 10 min 100%/订单");
         browser.click("Revoke");
         browser.confirm("Revoke");
         browser.awaitText("There is no such lease");
@@ -366,8 +371,10 @@ class ChangesTest {
             browser.awaitText("Generation 4 in use");
             assertThat(home.resolve("haproxy.cfg")).content().contains(":9002");
 
-            proxy.process().destroy();
-            browser.awaitText("Proxy lb-1 isn’t running");
+            proxy.signal("STOP");
+            browser.awaitText("Proxy lb-1 has stopped reporting");
+            proxy.signal("CONT");
+            browser.awaitText("Generation 4 in use");
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.console.browser;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pharos.server.ServerMain;
 import dev.pharos.server.embedded.LocalServer;
 import java.io.IOException;
@@ -35,6 +37,13 @@ record ChildJvm(Process process) implements AutoCloseable {
                 "--advertise-client-urls=" + member.clientUrl(),
                 "--listen-peer-urls=" + member.peerUrl(),
                 "--initial-advertise-peer-urls=" + member.peerUrl());
+    }
+
+    void signal(String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 
     void kill() {

@@ -40,7 +40,9 @@ class FailuresTest {
                 process.kill();
             }
             browser.awaitText(
-                    "Member " + name + " is unreachable", "2 / 3 none may fail", name + " became unreachable");
+                    "Member " + name + " is unreachable",
+                    "2 / 3 one more failure stops the cluster",
+                    name + " became unreachable");
             browser.awaitNoText("no leader");
             browser.assertAccessible();
             browser.screenshot("overview-member-down");
@@ -75,9 +77,14 @@ class FailuresTest {
                 browser.awaitNoText("no leader");
                 shop.client.kv().put("greeting", "hello");
                 browser.awaitMatch("hello .* seconds ago created");
+                process.signal("STOP");
+                browser.awaitText("Not connected");
+                process.signal("CONT");
+                browser.awaitNoText("Not connected");
                 process.kill();
             }
-            browser.awaitText("No answer from this member since", "Try another member: http://", "hello");
+            browser.awaitText(
+                    "Not connected", "No answer from this member since", "Try another member: http://", "hello");
 
             own.start();
             browser.awaitNoText("No answer");

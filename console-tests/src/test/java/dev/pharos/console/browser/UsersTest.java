@@ -36,7 +36,7 @@ class UsersTest {
             browser.screenshot("login");
             browser.logIn("root", "secret");
             addUser(browser);
-            browser.click("Log out root");
+            browser.click("Log out (root)");
             browser.awaitText("Log in to Pharos");
             assertThat(browser.driver().manage().getCookies()).isEmpty();
 
@@ -158,6 +158,22 @@ class UsersTest {
                 browser.awaitText(role + " none");
             }
             assertThat(browser.driver().manage().getCookies()).singleElement().matches(Cookie::isSecure);
+        }
+    }
+
+    @Test
+    void you_can_log_in_to_see_why_there_is_no_leader(@TempDir Path folder) throws InterruptedException {
+        try (Browser browser = Browser.start();
+                LocalCluster cluster = LocalCluster.start(folder, 2);
+                Client client = Client.connect(cluster.leader().endpoint())) {
+            enableAuth(client);
+            String url = cluster.leader().clientUrl();
+            cluster.followers().get(0).stop();
+            browser.open(url, "overview");
+            browser.logIn("root", "wrong");
+            browser.awaitText("The name or the password is wrong");
+            browser.logIn("root", "secret");
+            browser.awaitText("The cluster has no leader", "Log out (root)");
         }
     }
 

@@ -1,9 +1,13 @@
 // All calls to the server: the session, the data of pages, and changes through the JSON gateway.
+import { toBase64, utf8 } from './bytes.js';
 import { queryOf } from './route.js';
+import { t } from './text.js';
 import { stored, useEffect, useState } from './view.js';
 
 const RECONNECT_MILLIS = [200, 1000, 2000, 5000];
-const SILENCE_MILLIS = 30_000;
+
+/** The server sends something at least every five seconds. */
+const SILENCE_MILLIS = 8000;
 const CALL_TIMEOUT_MILLIS = 20_000;
 
 /** One half of the session; the other one is in a cookie that scripts can't read. */
@@ -11,6 +15,9 @@ const csrfToken = stored('csrf-token', '');
 
 /** Kept until the page is left, to replace a token that has expired, as clients of etcd do. */
 let credentials;
+
+/** A cluster without a leader can't issue a token, but each member can check a password for reads. */
+let sendsPassword = false;
 
 let clockOffset = 0;
 
@@ -28,12 +35,17 @@ async function send(path, { method = 'GET', body, accept = 'application/json', s
   const response = await fetch(path, {
     method,
     body: body && JSON.stringify(body),
-    headers: { Accept: accept, 'X-Pharos-Csrf': csrfToken.get() || 'none' },
+    headers: {
+      Accept: accept,
+      'X-Pharos-Csrf': csrfToken.get() || 'none',
+      ...(sendsPassword && credentials && { Authorization: `Basic ${toBase64(utf8(`${credentials.name}:${credentials.password}`))}` }),
+    },
     signal: signal ?? AbortSignal.timeout(CALL_TIMEOUT_MILLIS),
   });
   if (!response.ok) {
     const problem = await response.json().catch(() => ({}));
-    const message = problem.message ?? problem.error ?? `HTTP ${response.status}`;
+    const text = problem.message ?? problem.error ?? `HTTP ${response.status}`;
+    const message = /permission denied/.test(text) ? t('Your roles don’t allow this change. The page Access lists them.') : text;
     throw new ApiError(/revision of auth store is old|user name is empty/.test(message) ? 401 : response.status, message);
   }
   return response;
@@ -55,9 +67,21 @@ async function sendAsUser(path, options) {
 }
 
 export async function logIn(name, password) {
-  const response = await send('session', { method: 'POST', body: { name, password } });
+  let token = `none ${Date.now()}`;
+  try {
+    token = (await (await send('session', { method: 'POST', body: { name, password } })).json()).csrfToken;
+    sendsPassword = false;
+  } catch (error) {
+    if (error.status !== 503) throw error;
+    sendsPassword = true;
+  }
   credentials = { name, password };
-  csrfToken.set((await response.json()).csrfToken);
+  csrfToken.set(token);
+  await send('api/access', {}).catch(error => {
+    if (error.status !== 401) return;
+    credentials = undefined;
+    throw sendsPassword ? error : new Error(t('Your browser has refused the cookie. Allow cookies, and use https.'));
+  });
 }
 
 export async function logOut() {
@@ -84,17 +108,17 @@ export async function load(page, params, signal) {
 async function readEvents(url, signal, onEvents) {
   const silence = new AbortController();
   let watchdog;
-  const expectData = () => {
+  const expectData = millis => {
     clearTimeout(watchdog);
-    watchdog = setTimeout(() => silence.abort(), SILENCE_MILLIS);
+    watchdog = setTimeout(() => silence.abort(), millis);
   };
   try {
-    expectData();
+    expectData(CALL_TIMEOUT_MILLIS);
     const options = { accept: 'text/event-stream', signal: AbortSignal.any([signal, silence.signal]) };
     const reader = (await sendAsUser(url, options)).body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-      expectData();
+      expectData(SILENCE_MILLIS);
       const events = (rest + chunk.value).split('\n\n');
       rest = events.pop();
       const newest = new Map(events.map(event => event.match(/^event: (\w+)\ndata: (.*)$/s).slice(1)));

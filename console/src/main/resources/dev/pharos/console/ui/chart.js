@@ -12,12 +12,12 @@ function roundUp(value) {
 }
 
 /** A series has a `name`, `points` as [second, value], and a `summary` for the legend, which stands for the lines. */
-export function Chart({ series, now, format }) {
+export function Chart({ series, now, format, minimum }) {
   const oldest = Math.min(now / 1000, ...series.map(({ points }) => points[0]?.[0] ?? Infinity));
   const width = 60 * Math.min(5, 1 + Math.floor((now / 1000 - oldest) / 60));
   const start = now / 1000 - width;
   const visible = series.map(({ points }) => points.filter(([second]) => second >= start));
-  const top = roundUp(Math.max(2, ...visible.flat().map(([, value]) => value)));
+  const top = roundUp(Math.max(minimum, ...visible.flat().map(([, value]) => value)));
   const pathOf = points => points.map(([second, value], i) => {
     const place = `${(second - start).toFixed(1)},${(100 - (100 * value) / top).toFixed(1)}`;
     return i > 0 && second - points[i - 1][0] <= MAX_GAP_SECONDS ? `L${place}` : `M${place}h0`;

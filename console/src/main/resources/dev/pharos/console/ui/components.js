@@ -118,6 +118,7 @@ export function ActionForm({ action, submit, isDangerous, onCancel, children }) 
   const [state, setState] = useState({});
   const onSubmit = async event => {
     event.preventDefault();
+    if (state.isBusy) return;
     setState({ isBusy: true });
     try {
       await action(Object.fromEntries(new FormData(event.target)));
@@ -131,17 +132,21 @@ export function ActionForm({ action, submit, isDangerous, onCancel, children }) 
   return html`<form onSubmit=${onSubmit}>
     ${children}
     ${error && html`<div class="notice bad" role="alert">
-      ${error.message} ${isUnanswered && t('The outcome is unknown; check the page before you try again.')} ${error.details}
+      <p>${error.message}</p>
+      ${isUnanswered && html`<p>${t('The outcome is unknown; check the page before you try again.')}</p>`} ${error.details}
     </div>`}
     <div class="actions end">
       ${onCancel && html`<button type="button" onClick=${onCancel}>${t('Cancel')}</button>`}
-      <button class=${isDangerous ? 'danger' : 'primary'} disabled=${state.isBusy}>${submit}</button>
+      <button class=${isDangerous ? 'danger' : 'primary'} aria-disabled=${state.isBusy}>${submit}</button>
     </div>
   </form>`;
 }
 
 const question = shared(undefined);
 const confirmation = shared('');
+
+// A question is about the view on which it was asked.
+addEventListener('hashchange', () => question.set(undefined));
 
 /**
  * Asks before a change. `body` explains it and has the fields, `submit` names the button, and `action` makes the change
@@ -160,7 +165,7 @@ export function ChangeDialog() {
   const action = async fields => {
     await change.action(fields);
     close();
-    confirmation.set(t('Done: {change}', { change: change.title }));
+    confirmation.set(t('The change has been made.'));
   };
   return html`<div role="status">${message && html`<div class="toast">${message}</div>`}</div>
     ${change && html`<${Modal} label=${change.title} onClose=${close}>

@@ -14,7 +14,7 @@ import { formatTime, language, loadLanguage, t, translations } from './text.js';
 import { TimeBar } from './timebar.js';
 import { html, render, stored, useEffect, useLayoutEffect, useRef, useState } from './view.js';
 
-/** The names are those of the server's pages. Each view gets `data`, `params`, `status` and `canChange`. */
+/** The names are those of the server's pages. Each view gets `data`, `params`, `status`, `canChange`, `isConnected`. */
 const PAGES = {
   overview: { title: () => t('Overview'), View: OverviewPage },
   services: { title: () => t('Services'), View: ServicesPage },
@@ -88,7 +88,7 @@ function Staleness({ status, error }) {
   } else if (status && !status.hasLeader) {
     text = t('This member has no leader, so what you see may be out of date.');
   }
-  return html`<div role="alert">${text && html`<div class="notice bad">${text}${links}</div>`}</div>`;
+  return html`<div role="alert">${text && html`<div class="notice bad"><strong>${text}</strong>${links}</div>`}</div>`;
 }
 
 function Refusal({ error, params }) {
@@ -126,7 +126,7 @@ function Toolbar({ status, isPast, isEditing, setEditing }) {
         onChange=${event => setEditing(event.target.checked)} />
       ${t('Allow changes')}
     </label>`}
-    ${status.user && html`<button onClick=${logOut}>${t('Log out {user}', { user: status.user })}</button>`}
+    ${status.user && html`<button onClick=${logOut}>${t('Log out ({user})', { user: status.user })}</button>`}
   </div>`;
 }
 
@@ -142,7 +142,7 @@ function App() {
   const code = language.use();
   translations.use();
   document.documentElement.dataset.theme = theme.use();
-  document.title = `${title()} · Pharos`;
+  document.title = `${status?.problems ? `(${status.problems}) ` : ''}${title()} · Pharos`;
   useSearchKey(() => setSearching(true));
   useEffect(() => void loadLanguage(code), [code]);
   // Screen readers announce the new page, and the tab key continues in it.
@@ -151,7 +151,8 @@ function App() {
 
   const isPast = Boolean(params.revision || params.time);
   const hasData = data && shown.page === page;
-  const canChange = isEditing && !isPast && !data?.past && !error;
+  const isConnected = !error || error.status < 500;
+  const canChange = isEditing && !isPast && !data?.past && !error && status?.hasLeader;
   return html`<div class="frame">
     <${Sidebar} page=${page} status=${status} onSearch=${() => setSearching(true)} />
     <main aria-busy=${!error && (!hasData || JSON.stringify(shown.params) !== JSON.stringify(params))}>
@@ -159,11 +160,12 @@ function App() {
         <h1 ref=${heading} tabindex="-1">${title()}</h1>
         ${status && html`<${Toolbar} status=${status} isPast=${isPast} isEditing=${isEditing} setEditing=${setEditing} />`}
       </div>
-      ${status && html`<${TimeBar} status=${status} past=${data?.past} params=${params} />`}
+      ${status && html`<${TimeBar} status=${status} past=${data?.past} params=${params} isConnected=${isConnected} />`}
       <${Staleness} status=${status} error=${error} />
+      ${status && !status.isRoot && html`<p class="muted">${t('You only see the keys that your roles may read, and the services, locks and proxies in them.')}</p>`}
       ${error?.status < 500 && html`<${Refusal} error=${error} params=${params} />`}
       ${hasData && html`<div class="page ${error ? 'stale' : ''}">
-        <${View} data=${data} params=${shown.params} status=${status} canChange=${canChange} />
+        <${View} data=${data} params=${shown.params} status=${status} canChange=${canChange} isConnected=${isConnected} />
       </div>`}
       <${ChangeDialog} />
       ${isSearching && html`<${SearchDialog} pages=${PAGES} onClose=${() => setSearching(false)} />`}

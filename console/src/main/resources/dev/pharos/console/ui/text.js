@@ -43,9 +43,14 @@ export function formatMicros(micros) {
 
 export function formatSeconds(seconds) {
   const [days, hours, minutes] = [seconds / 86400, (seconds / 3600) % 24, (seconds / 60) % 60].map(Math.floor);
-  if (days) return t('{days} d {hours} h', { days, hours });
-  if (hours) return t('{hours} h {minutes} min', { hours, minutes });
-  return minutes ? t('{minutes} min {seconds} s', { minutes, seconds: seconds % 60 }) : t('{seconds} s', { seconds });
+  const parts = [
+    days && t('{days} d', { days }),
+    hours && t('{hours} h', { hours }),
+    minutes && t('{minutes} min', { minutes }),
+    seconds % 60 && t('{seconds} s', { seconds: seconds % 60 }),
+  ];
+  const first = parts.findIndex(Boolean);
+  return first < 0 ? t('{seconds} s', { seconds }) : parts.slice(first, first + 2).filter(Boolean).join(' ');
 }
 
 export function formatTime(millis) {

@@ -9,7 +9,7 @@ function localText(millis) {
   return new Date(millis - new Date(millis).getTimezoneOffset() * 60_000).toISOString().slice(0, 19);
 }
 
-export function TimeBar({ status, past, params }) {
+export function TimeBar({ status, past, params, isConnected }) {
   const isPast = Boolean(params.revision || params.time);
   const [dragged, setDragged] = useState();
   const [isChoosingTime, setChoosingTime] = useState(false);
@@ -25,7 +25,14 @@ export function TimeBar({ status, past, params }) {
     clearTimeout(timer.current);
     timer.current = setTimeout(() => show(revision), 80);
   };
-  useEffect(() => setDragged(undefined), [params]);
+  useEffect(() => {
+    setDragged(undefined);
+    setChoosingTime(false);
+  }, [params]);
+  const backToNow = () => {
+    show(Infinity);
+    slider.current.focus();
+  };
   useLayoutEffect(() => {
     slider.current.value = position;
   });
@@ -34,10 +41,17 @@ export function TimeBar({ status, past, params }) {
     setChoosingTime(false);
     replaceParams({ revision: '', time: new Date(event.target.elements.time.value).toISOString() });
   };
-  const label = position > newest ? t('Live, revision {revision}', { revision: `${newest}` })
-    : t('Revision {revision}', { revision: `${position}` }) + (past?.time ? `, ${formatTime(past.time)}` : '');
+  let [tone, label] = ['good', t('Live, revision {revision}', { revision: `${newest}` })];
+  if (!isConnected) {
+    [tone, label] = ['bad', t('Not connected')];
+  } else if (dragged === undefined ? isPast : position <= newest) {
+    const time = past?.time ? `, ${formatTime(past.time)}` : '';
+    [tone, label] = ['warning', t('Revision {revision}', { revision: `${position}` }) + time];
+  } else if (!status.hasLeader) {
+    [tone, label] = ['bad', t('No leader, revision {revision}', { revision: `${newest}` })];
+  }
   return html`<section class="timebar ${isPast ? 'past' : ''}" aria-label=${t('Time')}>
-    <span class="moment"><span class="dot ${isPast ? 'warning' : 'good'}"></span>${label}</span>
+    <span class="moment"><span class="dot ${tone}"></span>${label}</span>
     <div class="slider">
       <button class="quiet" aria-label=${t('Previous revision')} disabled=${Math.min(position, newest) <= oldest}
         onClick=${() => show(Math.min(position, newest) - 1)}>‹</button>
@@ -46,16 +60,19 @@ export function TimeBar({ status, past, params }) {
       <button class="quiet" aria-label=${t('Next revision')} disabled=${position > newest}
         onClick=${() => show(Math.max(position + 1, oldest))}>›</button>
     </div>
-    <button class="primary back" onClick=${() => show(Infinity)}>${t('Back to now')}</button>
+    <button class="primary back" onClick=${backToNow}>${t('Back to now')}</button>
     <button aria-expanded=${isChoosingTime} onClick=${() => setChoosingTime(!isChoosingTime)}>${t('Go to a time')}</button>
-    ${isChoosingTime && html`<${TimeForm} millis=${past?.time ?? serverNow()} onSubmit=${onTime} />`}
+    ${isChoosingTime && html`<${TimeForm} millis=${past?.time ?? serverNow()} onSubmit=${onTime} onCancel=${() => setChoosingTime(false)} />`}
   </section>`;
 }
 
-function TimeForm({ millis, onSubmit }) {
+function TimeForm({ millis, onSubmit, onCancel }) {
   const [initial] = useState(localText(millis));
-  return html`<form class="actions end" onSubmit=${onSubmit}>
-    <input type="datetime-local" name="time" step="1" required aria-label=${t('Time')} defaultValue=${initial} />
+  const input = useRef();
+  useEffect(() => input.current.focus(), []);
+  return html`<form class="actions end" onSubmit=${onSubmit} onKeyDown=${event => event.key === 'Escape' && onCancel()}>
+    <span class="muted">${Intl.DateTimeFormat().resolvedOptions().timeZone}</span>
+    <input ref=${input} type="datetime-local" name="time" step="1" required aria-label=${t('Time')} defaultValue=${initial} />
     <button class="primary">${t('Show')}</button>
   </form>`;
 }

@@ -70,7 +70,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--publish",
             paramLabel = "NAME",
             description = "show the generations in the web console under this name, and allow rollbacks from there;"
-                    + " everybody who may read the registry can then read the files")
+                    + " the files are then in the store, under pharos.haproxy/")
     private @Nullable String publishedName;
 
     @Option(names = "--keys", paramLabel = "PREFIX", description = "follow these plain keys from the beginning")

@@ -38,10 +38,12 @@ import org.jspecify.annotations.Nullable;
  * rollbacks that it asks for. All keys end with this program's session:
  *
  * <pre>
- *   FOLDER.haproxy/NAME/status          JSON: the current problem, the pinned generation, the list of generations
- *   FOLDER.haproxy/NAME/generations/7   JSON with the text of each file by its path, compressed with gzip
- *   FOLDER.haproxy/NAME/request         "rollback 7" or "resume"; written by others, and deleted when it is done
+ *   pharos.haproxy/FOLDER/NAME/status          JSON: the current problem, the pin, the list of generations
+ *   pharos.haproxy/FOLDER/NAME/generations/7   JSON with the text of each file by its path, in gzip
+ *   pharos.haproxy/FOLDER/NAME/request         "rollback 7" or "resume"; from others, deleted when it is done
  * </pre>
+ *
+ * <p>They are outside the registry's prefix, which every service may read and write.
  *
  * <p>Owned by the thread of the sync loop. Requests are handled on a callback thread of the client.
  */
@@ -72,7 +74,7 @@ public final class GenerationPublisher implements AutoCloseable {
      * @param onRequest called after a request has pinned or unpinned a generation
      */
     public GenerationPublisher(Client client, String folder, String name, StateFolder state, Runnable onRequest) {
-        this.prefix = folder + ".haproxy/" + name + "/";
+        this.prefix = "pharos.haproxy/" + folder + "/" + name + "/";
         this.state = state;
         this.session = Session.openRecovering(client, TTL);
         this.requests = PrefixCache.open(client, prefix + "request");

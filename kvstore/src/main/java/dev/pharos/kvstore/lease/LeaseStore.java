@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * lock.
  */
 public final class LeaseStore {
+    private static final int SLOTS_PER_LOCK = 4096;
+
     static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
     private final LeaseOptions options;
@@ -215,14 +217,23 @@ public final class LeaseStore {
         }
     }
 
-    /** Returns all ids in any order, which is faster than {@link #ids}. */
+    /**
+     * Returns the ids in any order. Unlike {@link #ids}, it never holds up writes for long, and may therefore lack the
+     * leases that are granted meanwhile.
+     */
     public long[] unsortedIds() {
-        synchronized (lock) {
-            return IntStream.range(0, leases.slotLimit())
-                    .filter(leases::isLive)
-                    .mapToLong(leases::id)
-                    .toArray();
+        LongStream.Builder ids = LongStream.builder();
+        for (int slot = 0, limit = 1; slot < limit; ) {
+            synchronized (lock) {
+                limit = leases.slotLimit();
+                for (int end = Math.min(limit, slot + SLOTS_PER_LOCK); slot < end; slot++) {
+                    if (leases.isLive(slot)) {
+                        ids.add(leases.id(slot));
+                    }
+                }
+            }
         }
+        return ids.build().toArray();
     }
 
     /** Returns all ids. On the leader, they are sorted by expiry. */

@@ -12,6 +12,7 @@ import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.mvcc.read.ReadSnapshot;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * An immutable view of the store at one revision. Thread-safe, and doesn't need to be closed. Reads return data of its
@@ -94,10 +95,12 @@ public final class ReadView {
      *
      * @param ranges must not overlap
      * @param maxBytes the result ends with the change that reaches this size
+     * @param isCancelled asked while later changes are skipped; if it is true, the result is empty
      * @throws dev.pharos.kvstore.model.RequestRejectedException FUTURE_REVISION or COMPACTED
      */
-    public List<Event> changes(List<KeyRange> ranges, long revision, int limit, long maxBytes) {
-        return new ChangeReader(snapshot, revision, limit).read(ranges, maxBytes);
+    public List<Event> changes(
+            List<KeyRange> ranges, long revision, int limit, long maxBytes, BooleanSupplier isCancelled) {
+        return new ChangeReader(snapshot, revision, limit).read(ranges, maxBytes, isCancelled);
     }
 
     /** Returns a cached snapshot at exactly the requested revision if there is one. */

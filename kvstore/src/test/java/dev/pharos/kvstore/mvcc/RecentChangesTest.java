@@ -37,10 +37,12 @@ final class RecentChangesTest {
                 expected.removeIf(event ->
                         event.revision() > revision || RANGES.stream().noneMatch(range -> range.contains(event.key())));
                 Collections.reverse(expected);
-                assertThat(store.view().changes(RANGES, revision, limit, Long.MAX_VALUE))
+                assertThat(store.view().changes(RANGES, revision, limit, Long.MAX_VALUE, () -> false))
                         .isEqualTo(expected.subList(0, Math.min(limit, expected.size())));
             }
-            assertThat(store.view().changes(RANGES, 0, 100, 1)).hasSize(1);
+            assertThat(store.view().changes(RANGES, 0, 100, 1, () -> false)).hasSize(1);
+            assertThat(store.view().changes(RANGES, 100, 100, Long.MAX_VALUE, () -> true))
+                    .isEmpty();
         }
     }
 
@@ -65,10 +67,10 @@ final class RecentChangesTest {
             store.publish();
             removed.join();
 
-            assertThat(store.view().changes(RANGES, 0, 10, Long.MAX_VALUE))
+            assertThat(store.view().changes(RANGES, 0, 10, Long.MAX_VALUE, () -> false))
                     .extracting(Event::revision)
                     .containsExactly(6L, 4L);
-            assertThatThrownBy(() -> store.view().changes(RANGES, 4, 10, Long.MAX_VALUE))
+            assertThatThrownBy(() -> store.view().changes(RANGES, 4, 10, Long.MAX_VALUE, () -> false))
                     .hasMessageContaining("compacted");
         }
     }

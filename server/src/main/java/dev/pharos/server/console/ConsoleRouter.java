@@ -77,7 +77,7 @@ final class ConsoleRouter implements RequestHandler {
         } else if (head.path().startsWith(ROOT)) {
             return routeBelowRoot(exchange, head.path().substring(ROOT.length()));
         } else {
-            exchange.respond(CompleteHttpResponse.empty(301).with("Location", "ui/"));
+            exchange.respond(CompleteHttpResponse.empty(302).with("Location", "ui/"));
         }
         return ExchangeListener.IGNORING;
     }

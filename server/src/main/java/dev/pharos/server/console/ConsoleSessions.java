@@ -147,7 +147,9 @@ final class ConsoleSessions {
             @Override
             protected void onBody(byte[] body) {
                 Optional<AuthenticateRequest> request = parseLogin(body);
-                if (request.isPresent()) {
+                if (member.status().leader() == 0) {
+                    exchange.respond(ResponseSender.error(new PageException(503, EtcdError.NO_LEADER.message())));
+                } else if (request.isPresent()) {
                     authenticate(exchange, request.get());
                 } else {
                     exchange.respond(

@@ -9,58 +9,56 @@ import dev.pharos.server.console.page.Pages;
 import dev.pharos.server.console.page.Viewer;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.server.http.exchange.QueryParameters;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/** Answers requests for the data of pages: identifies the user, renders the page, and audits it. Thread-safe. */
+/**
+ * Answers requests for the data of pages: identifies the user, renders the page, and audits it. Prometheus has a thread
+ * and memory of its own, so that it keeps its targets whatever browsers do. Thread-safe.
+ */
 final class PageResponder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PageResponder.class.getName());
-    private static final int THREADS = 2;
-    private static final int MAX_QUEUED_REQUESTS = 2048;
     private static final int MAX_TARGET_CHARS = 16 * 1024;
+    private static final int MAX_PARAMETERS = 100;
     private static final int MAX_AUDITED_CHARS = 1024;
+
+    /** The objects of a waiting request, apart from its head. */
+    private static final int REQUEST_OVERHEAD_BYTES = 2048;
 
     private final MemberContext member;
     private final Pages pages;
     private final PageStreams streams;
-    private final ResponseSender sender;
     private final Optional<AuditLog> auditLog;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(MAX_QUEUED_REQUESTS),
-            new DefaultThreadFactory("console-read", true));
+    private final RenderQueue pageQueue = new RenderQueue("console-read", 2);
+    private final ResponseSender pageSender;
+    private final RenderQueue prometheusQueue = new RenderQueue("console-prometheus", 1);
+    private final ResponseSender prometheusSender;
+    private final long maxPrometheusChars;
 
     private interface Answer {
         void send(Caller caller, Viewer viewer) throws InterruptedException;
     }
 
-    PageResponder(
-            MemberContext member,
-            Pages pages,
-            PageStreams streams,
-            ResponseSender sender,
-            Optional<AuditLog> auditLog) {
-        this.member = member;
+    PageResponder(WebConsole.Context context, Pages pages, PageStreams streams, ResponseSender pageSender) {
+        this.member = context.sources().member();
         this.pages = pages;
         this.streams = streams;
-        this.sender = sender;
-        this.auditLog = auditLog;
-        threads.allowCoreThreadTimeOut(true);
+        this.auditLog = context.auditLog();
+        this.pageSender = pageSender;
+        this.prometheusSender = new ResponseSender(context.responseBytes());
+        this.maxPrometheusChars = context.responseBytes() / 2;
     }
 
     /** Sends a page once, or as a stream of events if the client accepts that. */
@@ -69,49 +67,70 @@ final class PageResponder implements AutoCloseable {
         // A search is too expensive to be repeated for every change.
         if (page.equals("search")
                 || !exchange.head().header("Accept").orElse("").contains(PageStreams.CONTENT_TYPE)) {
-            serve(exchange, identified, (caller, viewer) -> {
+            serve(exchange, identified, pageQueue, (caller, viewer) -> {
                 Pages.Rendered rendered = pages.render(page, parameters, viewer);
-                sender.sendJson(
+                pageSender.sendJson(
                         exchange,
+                        viewer.user(),
                         rendered.data().with("revision", rendered.revision()).toString());
             });
             return ExchangeListener.IGNORING;
         }
         PageStreams.Subscriber subscriber = streams.newSubscriber(exchange);
-        serve(exchange, identified, (caller, viewer) -> subscriber.start(page, parameters, caller, viewer));
+        serve(exchange, identified, pageQueue, (caller, viewer) -> subscriber.start(page, parameters, caller, viewer));
         return subscriber;
     }
 
     /** A member that is cut off doesn't know that instances have come or gone, so it must not answer. */
     void servePrometheus(HttpServerExchange exchange, CompletionStage<Caller> identified) {
         Map<String, String> parameters = parametersOf(exchange);
-        if (member.status().leader() == 0) {
-            throw new PageException(503, "this member has no leader, so it doesn't know the current instances");
+        // A mistyped filter would make Prometheus scrape everything.
+        if (!Set.of("service", "port", "folder")
+                .containsAll(exchange.head().query().parameters().keySet())) {
+            throw new PageException(400, "the only parameters here are service, port and folder");
         }
-        serve(
-                exchange,
-                identified.thenCompose(caller -> member.reads().confirm().thenApply(confirmed -> caller)),
-                (caller, viewer) -> sender.sendJson(
-                        exchange, pages.prometheusTargets(parameters, viewer, sender.budgetBytes() / 2)));
+        serve(exchange, identified, prometheusQueue, (caller, viewer) -> {
+            awaitCurrentData();
+            String targets = pages.prometheusTargets(parameters, Viewer.of(member, caller), maxPrometheusChars);
+            prometheusSender.sendJson(exchange, viewer.user(), targets);
+        });
+    }
+
+    private void awaitCurrentData() throws InterruptedException {
+        String unsure = "this member can't confirm that it knows the current instances";
+        if (member.status().leader() == 0) {
+            throw new PageException(503, unsure + ": it has no leader");
+        }
+        try {
+            member.reads().confirm().get(10, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException unconfirmed) {
+            throw new PageException(503, unsure + ": a quorum doesn't answer");
+        }
     }
 
     /** Empty parameters count as missing, and repeated ones are joined with commas. */
     private static Map<String, String> parametersOf(HttpServerExchange exchange) {
-        if (exchange.target().length() > MAX_TARGET_CHARS) {
+        QueryParameters query = exchange.head().query();
+        if (exchange.target().length() > MAX_TARGET_CHARS || query.count() > MAX_PARAMETERS) {
             throw new PageException(
                     414,
-                    "the console takes addresses of up to " + MAX_TARGET_CHARS
-                            + " characters; use etcdctl for such long keys");
+                    "the console takes addresses of up to " + MAX_TARGET_CHARS + " characters and " + MAX_PARAMETERS
+                            + " parameters");
         }
         Map<String, String> parameters = new TreeMap<>();
-        exchange.head().query().parameters().forEach((name, values) -> parameters.put(name, String.join(",", values)));
+        query.parameters().forEach((name, values) -> parameters.put(name, String.join(",", values)));
         parameters.values().removeIf(String::isEmpty);
+        parameters.keySet().retainAll(Pages.PARAMETERS);
         return parameters;
     }
 
-    private void serve(HttpServerExchange exchange, CompletionStage<Caller> identified, Answer answer) {
+    /** Strangers are refused before they get a place in the queue. */
+    private void serve(
+            HttpServerExchange exchange, CompletionStage<Caller> identified, RenderQueue queue, Answer answer) {
+        long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes();
         CompletionStage<?> unused = identified
-                .thenAcceptAsync(caller -> answer(exchange, caller, answer), threads)
+                .thenAccept(caller ->
+                        queue.submit(Viewer.of(member, caller).user(), bytes, () -> answer(exchange, caller, answer)))
                 .exceptionally(failure -> {
                     refuse(exchange, "", CompletionCause.of(failure));
                     return null;
@@ -152,7 +171,7 @@ final class PageResponder implements AutoCloseable {
             }
             return new PageException(error == EtcdError.COMPACTED ? 410 : 503, error.message());
         }
-        if (failure instanceof RejectedExecutionException || failure instanceof BackendClosedException) {
+        if (failure instanceof BackendClosedException) {
             return new PageException(503, "the console is busy; try again");
         }
         LOG.log(System.Logger.Level.ERROR, "can't render a page of the console", failure);
@@ -178,6 +197,7 @@ final class PageResponder implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        pageQueue.close();
+        prometheusQueue.close();
     }
 }

@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.console.page.JsonFields;
@@ -43,8 +44,11 @@ import org.jspecify.annotations.Nullable;
 final class PageStreams implements AutoCloseable {
     static final String CONTENT_TYPE = "text/event-stream";
 
+    private static final System.Logger LOG = System.getLogger(PageStreams.class.getName());
     private static final int MAX_STREAMS = 4000;
     private static final long MAX_FIRST_UPDATE_BYTES = 1 << 20;
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
+    private static final ByteString PING = event("ping", new JsonFields());
     private static final long TICK_MILLIS = 100;
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -71,7 +75,9 @@ final class PageStreams implements AutoCloseable {
             .expireAfterWrite(Duration.ofNanos(MIN_INTERVAL_NANOS))
             .maximumWeight(MAX_FIRST_UPDATE_BYTES)
             .weigher((Map.Entry<Subject, Long> key, Update update) ->
-                    update.status().size() + update.page().size())
+                    update.status().size()
+                            + update.page().size()
+                            + 2 * key.getKey().toString().length())
             .executor(Runnable::run)
             .build();
 
@@ -106,7 +112,8 @@ final class PageStreams implements AutoCloseable {
         JsonFields status = pages.status()
                 .with("user", viewer.user())
                 .with("isRoot", viewer.isRoot())
-                .with("allowsChanges", allowsChanges);
+                .with("allowsChanges", allowsChanges)
+                .with("openPages", MAX_STREAMS - freeStreams.availablePermits());
         ByteString pageEvent = event("page", page);
         CRC32 checksum = new CRC32();
         checksum.update(pageEvent.asReadOnlyByteBuffer());
@@ -195,7 +202,10 @@ final class PageStreams implements AutoCloseable {
                     Update update = render(subject, viewer);
                     entitled.forEach(subscriber -> subscriber.offer(update));
                 }
-            } catch (RuntimeException failure) {
+            } catch (PageException | RequestRejectedException | BackendClosedException explainedToTheNextRequest) {
+                end();
+            } catch (RuntimeException bug) {
+                LOG.log(System.Logger.Level.ERROR, "can't refresh a page of the console", bug);
                 end();
             }
             refreshedNanos = System.nanoTime();
@@ -218,6 +228,8 @@ final class PageStreams implements AutoCloseable {
 
         /** Stands for the last page, which isn't kept because it may be large. */
         private long lastPageHash;
+
+        private @Nullable Future<?> nextPing;
 
         private Subscriber(HttpServerExchange exchange) {
             this.exchange = exchange;
@@ -253,8 +265,6 @@ final class PageStreams implements AutoCloseable {
                 joined.subscribers.add(this);
                 return joined;
             });
-            // nginx would otherwise collect the events.
-            exchange.startResponse(200, Map.of("Content-Type", CONTENT_TYPE, "X-Accel-Buffering", "no"));
             write(first);
             if (isEnded) {
                 end();
@@ -281,27 +291,52 @@ final class PageStreams implements AutoCloseable {
             exchange.executor().execute(() -> write(update));
         }
 
-        /**
-         * Skips the update if the previous one is still unread, or there is no memory. The next one makes up for it.
-         */
+        /** Skips the update if the previous one is still unread. Without memory, the browser has to ask again. */
         private void write(Update update) {
-            if (isOver || isWriting) {
+            write(
+                    update.pageHash() == lastPageHash
+                            ? update.status()
+                            : update.status().concat(update.page()),
+                    update.pageHash());
+        }
+
+        /** Pings let a browser tell a member that hangs from a page that is refreshed rarely. */
+        private void restartPingTimer() {
+            if (nextPing != null) {
+                nextPing.cancel(false);
+            }
+            nextPing = isOver ? null : exchange.schedule(() -> write(PING, lastPageHash), PING_INTERVAL);
+        }
+
+        private void write(ByteString message, long pageHash) {
+            Subject subject = subscribed;
+            if (subject == null || isWriting) {
                 return;
             }
-            ByteString message = update.pageHash() == lastPageHash
-                    ? update.status()
-                    : update.status().concat(update.page());
-            sender.reserve(exchange, message.size()).ifPresent(release -> {
-                isWriting = true;
-                lastPageHash = update.pageHash();
-                exchange.write(
-                        Unpooled.wrappedBuffer(
-                                message.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new)),
-                        () -> {
-                            isWriting = false;
-                            release.run();
-                        });
-            });
+            Optional<Runnable> release = sender.reserve(exchange, subject.user(), message.size(), this::abort);
+            if (release.isEmpty()) {
+                exchange.respond(ResponseSender.error(ResponseSender.outOfMemory()));
+                onDisconnect();
+                return;
+            }
+            if (!exchange.hasBegun()) {
+                // nginx would otherwise collect the events.
+                exchange.startResponse(200, Map.of("Content-Type", CONTENT_TYPE, "X-Accel-Buffering", "no"));
+            }
+            isWriting = true;
+            lastPageHash = pageHash;
+            exchange.write(
+                    Unpooled.wrappedBuffer(message.asReadOnlyByteBufferList().toArray(ByteBuffer[]::new)), () -> {
+                        isWriting = false;
+                        release.get().run();
+                        restartPingTimer();
+                    });
+        }
+
+        /** An aborted exchange doesn't report its end. */
+        private void abort() {
+            exchange.abort();
+            onDisconnect();
         }
 
         private void end() {
@@ -311,6 +346,7 @@ final class PageStreams implements AutoCloseable {
         @Override
         public void onDisconnect() {
             isOver = true;
+            restartPingTimer();
             Subject subject = subscribed;
             if (subject != null) {
                 subscribed = null;

@@ -10,25 +10,18 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 
 /**
- * Sends the console's responses within a memory budget of their own, so that browsers that don't read take nothing from
- * other clients. Thread-safe.
+ * Sends responses within a memory budget of their own, so that clients that don't read take nothing from the rest of
+ * the member. Thread-safe.
  */
 final class ResponseSender {
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-    private final int budgetBytes;
-    private final Semaphore freeBytes;
+    private final SharedBudget budget;
 
     ResponseSender(long budgetBytes) {
-        this.budgetBytes = (int) Math.min(Integer.MAX_VALUE, budgetBytes);
-        this.freeBytes = new Semaphore(this.budgetBytes);
-    }
-
-    int budgetBytes() {
-        return budgetBytes;
+        this.budget = new SharedBudget(budgetBytes);
     }
 
     static CompleteHttpResponse error(PageException failure) {
@@ -37,27 +30,32 @@ final class ResponseSender {
         return failure.status() == 401 ? response.with("WWW-Authenticate", "Bearer") : response;
     }
 
+    static PageException outOfMemory() {
+        return new PageException(503, "the console has no memory for this answer; try again");
+    }
+
     /** @throws PageException if the budget is used up */
-    void sendJson(HttpServerExchange exchange, String json) {
+    void sendJson(HttpServerExchange exchange, String user, String json) {
         byte[] body = (json + "\n").getBytes(UTF_8);
-        Runnable onSent = reserve(exchange, body.length)
-                .orElseThrow(() -> new PageException(503, "the console has no memory for this answer; try again"));
+        Runnable onSent =
+                reserve(exchange, user, body.length, exchange::abort).orElseThrow(ResponseSender::outOfMemory);
         exchange.respond(CompleteHttpResponse.of(200, CompleteHttpResponse.JSON, Unpooled.wrappedBuffer(body)), onSent);
     }
 
     /**
-     * Reserves memory for a write, and closes the connection if the client takes too long to read it.
+     * Reserves memory for a write.
      *
+     * @param onTimeout runs on the event loop if the client takes too long to read, and must close the connection
      * @return what to run when the write is over; empty if the budget is used up
      */
-    Optional<Runnable> reserve(HttpServerExchange exchange, int bytes) {
-        if (!freeBytes.tryAcquire(bytes)) {
+    Optional<Runnable> reserve(HttpServerExchange exchange, String user, int bytes, Runnable onTimeout) {
+        if (!budget.tryAcquire(user, bytes)) {
             return Optional.empty();
         }
-        Future<?> timeout = exchange.schedule(exchange::abort, READ_TIMEOUT);
+        Future<?> timeout = exchange.schedule(onTimeout, READ_TIMEOUT);
         return Optional.of(() -> {
             timeout.cancel(false);
-            freeBytes.release(bytes);
+            budget.release(user, bytes);
         });
     }
 }

@@ -38,7 +38,7 @@ public final class WebConsole implements AutoCloseable {
                 pages,
                 sender,
                 context.options().service().http().jsonGateway());
-        this.responder = new PageResponder(context.sources().member(), pages, streams, sender, context.auditLog());
+        this.responder = new PageResponder(context, pages, streams, sender);
     }
 
     /**

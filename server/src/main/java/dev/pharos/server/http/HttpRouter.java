@@ -5,6 +5,7 @@ import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpConnection;
 import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHandler;
+import dev.pharos.server.http.exchange.RequestHead;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.http.health.HealthListener;
 import dev.pharos.server.http.health.HealthPage;
@@ -108,7 +109,7 @@ public final class HttpRouter implements RequestHandler {
                 return ExchangeListener.IGNORING;
             }
             // Before CORS: no other origin may use the console.
-            if (console.isPresent() && isForConsole(exchange.head().path())) {
+            if (console.isPresent() && isForConsole(exchange.head())) {
                 return console.get().handle(exchange);
             }
             access.get().addCorsHeaders(exchange);
@@ -120,8 +121,13 @@ public final class HttpRouter implements RequestHandler {
         return route(exchange);
     }
 
-    private static boolean isForConsole(String path) {
-        return path.startsWith("/ui/") || path.equals("/ui") || path.equals("/sd/prometheus");
+    /** Browsers that ask for the root are led to the console. Programs get etcd's 404. */
+    private static boolean isForConsole(RequestHead head) {
+        String path = head.path();
+        return (path.equals("/") && head.header("Accept").orElse("").contains("text/html"))
+                || path.startsWith("/ui/")
+                || path.equals("/ui")
+                || path.equals("/sd/prometheus");
     }
 
     private ExchangeListener route(HttpServerExchange exchange) {

@@ -99,8 +99,8 @@ public record MemoryBudget(long heapBytes) {
         return BackendOptions.defaults();
     }
 
-    /** The memory for responses of the console that browsers haven't read yet; enough for a key's largest page. */
+    /** The memory for responses of the console that browsers haven't read yet; enough for two of the largest pages. */
     public long consoleResponseBytes() {
-        return Math.max(12L << 20, heapBytes / 32);
+        return Math.max(16L << 20, heapBytes / 32);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.server.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
@@ -9,14 +10,19 @@ import com.google.gson.JsonPrimitive;
 import dev.pharos.server.Await;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,8 +115,8 @@ class ConsolePagesTest {
                             "junk/s/instances/i",
                             "junk/s/adjustments/i",
                             "junk/s/settings",
-                            "junk.haproxy/p/status",
-                            "junk.haproxy/status")
+                            "pharos.haproxy/junk/p/status",
+                            "pharos.haproxy/junk/status")
                     .forEach(key -> client.put(key, value));
             assertThat(client.page("services?folder=junk&service=s").toString()).contains("\"status\":\"malformed\"");
             assertThat(client.page("overview?folder=junk").toString()).contains("service-unavailable");
@@ -129,6 +135,9 @@ class ConsolePagesTest {
         assertThat(client.get("/ui/api/keys?time=2001-01-01T00:00:00Z").statusCode())
                 .isEqualTo(410);
         assertThat(client.get("/ui/api/leases?lease=xyz").body()).contains("hexadecimal digits");
+        assertThat(client.get("/ui/api/keys?" + "a=1&".repeat(101)).statusCode())
+                .isEqualTo(414);
+        assertThat(client.get("/sd/prometheus?services=typo").statusCode()).isEqualTo(400);
         assertThat(client.get("/ui/api/search").statusCode()).isEqualTo(400);
         assertThat(client.send("POST", "/ui/api/keys", "").statusCode()).isEqualTo(405);
     }
@@ -136,6 +145,9 @@ class ConsolePagesTest {
     @Test
     void files_are_compressed_and_revalidated() {
         assertThat(client.get("/ui").headers().firstValue("Location")).hasValue("ui/");
+        assertThat(client.with("Accept", "text/html").get("/").headers().firstValue("Location"))
+                .hasValue("ui/");
+        assertThat(client.get("/").statusCode()).isEqualTo(404);
         HttpResponse<String> page = client.with("Accept-Encoding", "gzip, br").get("/ui/");
         assertThat(page.headers().firstValue("Content-Encoding")).hasValue("gzip");
         assertThat(client.with(
@@ -178,6 +190,80 @@ class ConsolePagesTest {
             }
         }
         Await.until("the memory is free again", () -> client.get(view).statusCode() == 200);
+    }
+
+    @Test
+    @Tag("long")
+    void a_stream_that_is_not_read_is_closed_and_forgotten() throws IOException {
+        client.put("unread", "x".repeat(1_400_000));
+        long revision = client.put("unread", "y".repeat(1_400_000));
+        try (Stream<String> stream = client.follow("access");
+                Socket idle = client.sendRaw(
+                        "/ui/api/keys?key=unread&version=" + revision, "localhost", "text/event-stream")) {
+            assertThat(ConsoleClient.statusOf(idle)).isEqualTo(200);
+            assertThat(stream.dropWhile(line -> !line.contains("\"openPages\":2"))
+                            .anyMatch(line -> line.contains("\"openPages\":1")))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void a_filter_never_turns_waiters_into_holders() {
+        for (long lease = 0x101; lease <= 0x102; lease++) {
+            client.call("lease/grant", "{'ID':%d,'TTL':600}", lease);
+            for (String folder : lease == 0x101
+                    ? List.of("pool/claims", "data/read", "data/write", "nest/inner")
+                    : List.of("pool/claims", "pool/queue", "data/read", "data/write", "nest")) {
+                client.put("%s/%x.1".formatted(folder, lease), folder.startsWith("pool") ? "1 pid 1" : "pid 1", lease);
+            }
+        }
+
+        assertThat(holders("oo")).containsExactly("pool [true, false]");
+        assertThat(holders("a")).containsExactly("data [true, false]");
+        assertThat(holders("write")).isEmpty();
+        assertThat(holders("nest")).containsExactly("nest [false]", "nest/inner [true]");
+    }
+
+    private static List<String> holders(String filter) {
+        return client.page("coordination?filter=" + filter).getAsJsonArray("locks").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .map(lock -> lock.get("name").getAsString() + " "
+                        + lock.getAsJsonArray("contenders").asList().stream()
+                                .map(each -> each.getAsJsonObject().get("isHolder"))
+                                .toList())
+                .toList();
+    }
+
+    @Test
+    void crafted_files_and_instances_of_a_proxy_cost_little() throws IOException {
+        String ports = IntStream.rangeClosed(1, 16)
+                .mapToObj(port -> "\"p" + port + "\":" + port)
+                .collect(Collectors.joining(","));
+        long revision = 0;
+        for (int i = 0; i < 100; i++) {
+            client.put("crafted/s/instances/" + i, "{\"host\":\"a\",\"ports\":{\"p\":1}}");
+            revision = client.put(
+                    "crafted/t/instances/" + i,
+                    "{\"host\":\"" + i + "h".repeat(100_000) + "\",\"ports\":{" + ports + "}}");
+        }
+        ByteArrayOutputStream files = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(files)) {
+            out.write(("{\"f\":\"" + "b".repeat(500_000) + "\\n " + "a:1 ".repeat(300_000) + "\\n a:1\"}")
+                    .getBytes(UTF_8));
+        }
+        client.call(
+                "kv/put",
+                "{'key':'%s','value':'%s'}",
+                ConsoleClient.base64("pharos.haproxy/crafted/p/generations/1"),
+                Base64.getEncoder().encodeToString(files.toByteArray()));
+        client.put(
+                "pharos.haproxy/crafted/p/status",
+                "{generations:[{number:1,time:'2026-01-01T00:00:00Z',revision:" + revision + ",how:''}]}");
+
+        JsonObject sources = client.page("haproxy?folder=crafted")
+                .getAsJsonObject("generation")
+                .getAsJsonObject("sources");
+        assertThat(sources.getAsJsonObject("f").keySet()).isSubsetOf("3");
     }
 
     @Test

@@ -58,7 +58,7 @@ class ConsoleSecurityTest {
         anonymous.put("hidden/classified-lock/1", "", 1);
         anonymous.put("hidden/classified/instances/i", "{\"host\":\"h\",\"status\":\"failing\"}");
         anonymous.put("hidden/s/instances/classified", "{\"host\":\"h\"}");
-        anonymous.put("hidden.haproxy/classified/status", "{\"generations\":[]}");
+        anonymous.put("pharos.haproxy/hidden/classified/status", "{\"generations\":[]}");
         anonymous.put("hidden-classified", "classified");
         revision = anonymous.put("open/key", "value");
         for (String user : List.of("root", "ada", "bob", "classified")) {

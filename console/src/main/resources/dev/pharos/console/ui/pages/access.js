@@ -125,7 +125,7 @@ function Check({ check, params, status }) {
       </form>
       <div role="status">
         ${check && (check.userExists
-          ? html`<ul class="answers">${answer(t('may read'), t('may not read'), check.read)}${answer(t('may write'), t('may not write'), check.write)}</ul>`
+          ? html`<ul class="answers"><li><strong>${params.user}</strong> <span class="mono">${params.key}</span></li>${answer(t('may read'), t('may not read'), check.read)}${answer(t('may write'), t('may not write'), check.write)}</ul>`
           : t('There is no user {user}.', params))}
       </div>
     </div>
@@ -144,7 +144,7 @@ export function AccessPage({ data, params, status, canChange }) {
       <code class="command">etcdctl user add root && etcdctl auth enable</code>
     <//>`}
     ${!status.isRoot && html`<${Notice}>${t('You see your own user and roles. Only the role root sees and changes all of them.')}<//>`}
-    <${Check} check=${data.check} params=${params} status=${status} />
+    <${Check} key="${status.user} ${params.user} ${params.key}" check=${data.check} params=${params} status=${status} />
     ${(data.isIncomplete || params.filter || data.users.length > 20) && html`<div class="actions"><${ParamInput} name="filter" label=${t('Filter by name')} /></div>`}
     <${Incomplete} when=${data.isIncomplete} />
     <${Users} data=${data} canChange=${mayChange} />

@@ -23,6 +23,7 @@ function askToRelease(lock, holder) {
         ${t('Do this only if the process is gone or hangs. If it still runs, it may continue its work while the next holder starts.')}
       </div>
       <p>${t('This ends the session {lease}. Its other locks and its registrations end, too.', holder)}</p>
+      <p>${t('A process that is gone loses its session by itself, when its time left runs out. If that time keeps starting over, the process still runs.')}</p>
       ${holder.value && html`<code class="command">${holder.value}</code>`}
       <label><input type="checkbox" required /> ${t('I have checked that the process is gone or hangs.')}</label>`,
     action: () => call('lease/revoke', { ID: gatewayLease(holder.lease) }),
@@ -48,10 +49,10 @@ function Lock({ lock, isPast, canChange }) {
         [lock.kind === 'election' ? t('Value') : t('Process'), ({ value }) => value.replace(/ since \S+Z$/, '') || '–', 'wide'],
         [t('Fencing token'), contender => contender.fencingToken, 'number'],
         [t('Requested'), contender => html`<${Time} millis=${contender.since} />`],
-        [t('Session'), ({ lease }) => html`<a class="mono" href=${linkTo('leases', { lease })}>${lease}</a>`],
+        [t('Session'), ({ lease }) => html`<a class="mono" href=${linkTo('leases', { lease })}>${lease}</a>`, 'id'],
         !isPast && [t('Time left'), contender => html`<${Countdown} until=${contender.expires} />`, 'number'],
         canChange && [t('Actions'), contender => contender.isHolder && contender.isWritable
-          && html`<button onClick=${() => askToRelease(lock, contender)}>${t('Release')}</button>`],
+          && html`<button aria-label="${t('Release')}: ${lock.name}" onClick=${() => askToRelease(lock, contender)}>${t('Release')}</button>`],
       ]} />
     </div>
     ${hidden > 0 && html`<p class="card-foot">${t('and {count} more', { count: hidden })}</p>`}

@@ -75,19 +75,23 @@ function Generation({ generation, params }) {
 
 export function HaproxyPage({ data, params, canChange }) {
   const proxy = data.proxies.find(({ name }) => name === data.selected);
+  const stopped = data.stopped.map(name => html`<${Notice} tone="warning">
+    <h2>${t('Proxy {proxy} has stopped reporting', { proxy: name })}</h2>
+    ${t('Start its haproxy-template again. Its HAProxy may still run, with an old configuration.')}
+  <//>`);
   const tabs = data.proxies.length > 0 && html`<nav class="tabs" aria-label=${t('Proxies')}>
     ${data.proxies.map(({ name, problem, pinned }) => html`<a href=${linkTo('haproxy', { proxy: name })} aria-current=${name === data.selected ? 'true' : undefined}>
       <span class="dot ${problem ? 'bad' : pinned === undefined ? 'good' : 'warning'}"></span>${name}
     </a>`)}
   </nav>`;
   if (!proxy) {
-    return html`${tabs}<section class="card">
+    return html`${stopped}${tabs}<section class="card">
       <${Empty} title=${params.proxy ? t('Proxy {proxy} isn’t running', params) : t('No proxy publishes its configuration')}
         hint=${t('Add --publish to the options of haproxy-template:')} command="haproxy-template --home /tmp/lb --exec --set http=127.0.0.1:8080 --publish lb-1" />
     </section>`;
   }
   const mayChange = canChange && proxy.isWritable;
-  return html`${tabs}
+  return html`${stopped}${tabs}
     <${State} proxy=${proxy} canChange=${mayChange} />
     <${Card} title=${t('Generations')}>
       <${Table} rows=${data.generations} keyOf=${generation => generation.number}
@@ -97,7 +101,7 @@ export function HaproxyPage({ data, params, canChange }) {
         [t('When'), generation => html`<${Time} millis=${generation.time} />`, 'narrow'],
         [t('How'), generation => generation.how],
         [t('Revision'), ({ revision }) => html`<a href=${linkTo('services', { revision, time: '' })}>${revision}</a>`, 'number'],
-        mayChange && [t('Actions'), (generation, i) => i > 0 && html`<button onClick=${() => askToRollBack(proxy, generation)}>${t('Roll back')}</button>`, 'narrow'],
+        mayChange && [t('Actions'), (generation, i) => i > 0 && html`<button aria-label="${t('Roll back')}: ${generation.number}" onClick=${() => askToRollBack(proxy, generation)}>${t('Roll back')}</button>`, 'narrow'],
       ]} />
     <//>
     ${data.generation && html`<${Generation} generation=${data.generation} params=${params} />`}`;

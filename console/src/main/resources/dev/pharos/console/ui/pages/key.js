@@ -67,6 +67,7 @@ function askToEdit({ key, current }) {
   const bytes = fromBase64(current.value);
   // A text area would change carriage returns.
   const text = bytes.includes(13) ? undefined : asText(bytes);
+  let warnedOf;
   confirmChange({
     title: t('Edit {key}', { key: showKey(key) }),
     submit: t('Save'),
@@ -74,6 +75,10 @@ function askToEdit({ key, current }) {
       <textarea name="value" rows="12" spellcheck=${false} defaultValue=${text ?? toHex(bytes)} />
     <//>`,
     action({ value }) {
+      if (text && formatJson(text) && !formatJson(value) && value !== warnedOf) {
+        warnedOf = value;
+        throw new Error(t('The value was JSON, and this isn’t. Submit again to save it anyway.'));
+      }
       const edited = text === undefined ? fromHex(value) : utf8(value.replaceAll('\r\n', '\n'));
       if (!edited) throw new Error(t('Write two hexadecimal digits for each byte.'));
       return swap(put(toBase64(edited)));
@@ -171,9 +176,11 @@ function Current({ current }) {
 
 function Version({ details, canChange }) {
   const { version, current } = details;
-  const isRestorable = canChange && version.change !== 'deleted' && version.value !== current?.value;
-  return html`<${Card} title=${t('The change in revision {revision}', { revision: `${version.revision}` })}
-    actions=${isRestorable && html`<button onClick=${() => askToRestore(details)}>${t('Restore this value')}</button>`}>
+  const isRestorable = details.isWritable && version.change !== 'deleted' && version.value !== current?.value;
+  const restore = canChange
+    ? html`<button onClick=${() => askToRestore(details)}>${t('Restore this value')}</button>`
+    : html`<span class="muted">${t('To restore it, allow changes')}</span>`;
+  return html`<${Card} title=${t('The change in revision {revision}', { revision: `${version.revision}` })} actions=${isRestorable && restore}>
     <div class="card-body">
       ${version.previousValue === undefined && version.change !== 'created' && html`<p class="muted">${t('The value before it has been compacted.')}</p>`}
       <${ValueDiff} before=${version.previousValue} after=${version.value} />

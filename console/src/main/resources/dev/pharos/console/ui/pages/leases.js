@@ -50,7 +50,7 @@ export function LeasesPage({ data, params, status, canChange }) {
         !data.past && [t('Time left'), lease => html`<${Countdown} until=${lease.expires} />`, 'number'],
         ['TTL', ({ ttl }) => (ttl === undefined ? '–' : formatSeconds(ttl)), 'number'],
         [t('Keys'), lease => html`<${Keys} lease=${lease} />`, 'wide'],
-        canChange && [t('Actions'), lease => lease.isWritable && html`<button onClick=${() => askToRevoke(lease)}>${t('Revoke')}</button>`],
+        canChange && [t('Actions'), lease => lease.isWritable && html`<button aria-label="${t('Revoke')}: ${lease.id}" onClick=${() => askToRevoke(lease)}>${t('Revoke')}</button>`],
       ]} />` : html`<${NoLeases} params=${params} status=${status} />`}
       <${Pager} next=${data.next} from=${params.from} />
     <//>`;

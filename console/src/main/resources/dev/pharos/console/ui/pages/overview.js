@@ -10,12 +10,11 @@ const freeSpace = status => `etcdctl compact ${status.revision} && etcdctl defra
 const PROBLEMS = {
   'no-leader': () => ({
     title: t('The cluster has no leader'),
-    step: t('Writes fail until more than half of the voters run and reach each other. Start those that are down.'),
+    step: t('Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operations.md.'),
   }),
   'member-unreachable': details => ({
     title: t('Member {member} is unreachable', details),
-    step: t('Check that it runs and that {urls} can be reached. If it is lost for good, remove it and add a new one:', details),
-    command: `etcdctl member remove ${details.id}`,
+    step: t('Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operations.md.', details),
   }),
   'member-not-started': details => ({
     title: t('Member {member} was added, but has never started', details),
@@ -59,6 +58,15 @@ const PROBLEMS = {
     title: t('No instance of {service} takes calls', details),
     step: t('All its instances fail their health checks, or are out of service.'),
     link: [t('Show the instances'), linkTo('services', details)],
+  }),
+  'service-vanished': details => ({
+    title: t('{service} has lost its last instance', details),
+    step: t('Nobody can call it. If that is intended, this notice ends after 15 minutes.'),
+    link: [t('Show the departures'), linkTo('services', details)],
+  }),
+  'proxy-stopped': details => ({
+    title: t('Proxy {proxy} has stopped reporting', details),
+    step: t('Start its haproxy-template again. Its HAProxy may still run, with an old configuration.'),
   }),
   'proxy-pinned': details => ({
     title: t('Proxy {proxy} is rolled back', details),
@@ -105,7 +113,7 @@ function Figure({ label, value, note, link }) {
 
 function tolerance(failures) {
   if (failures < 0) return t('no quorum');
-  return failures === 0 ? t('none may fail') : t('{failures} may fail', { failures });
+  return failures === 0 ? t('one more failure stops the cluster') : t('{failures} may fail', { failures });
 }
 
 function Figures({ data }) {
@@ -133,7 +141,9 @@ function Members({ members, isPast }) {
     <${Table} rows=${members} keyOf=${member => member.id} classOf=${member => (member.isReachable ? '' : 'bad')} columns=${[
       [t('Name'), member => html`<strong>${member.name}</strong><small class="mono">${member.id}</small>`],
       [t('Role'), member => html`<${Role} member=${member} />`],
-      [t('Client URL'), member => html`<span class="mono">${member.clientUrls.join(', ')}</span>`],
+      [t('Client URL'), member => member.clientUrls.map(url => member.isSelf || !/^https?:/.test(url)
+        ? html`<div class="mono">${url}</div>`
+        : html`<div><a class="mono" href="${url}/ui/">${url}</a></div>`)],
       !isPast && [t('etcd version'), member => member.version ?? '–'],
       !isPast && [t('Entries behind'), member => formatNumber(member.lag), 'number'],
       !isPast && [t('Store / quota'), store, 'number'],
@@ -154,8 +164,8 @@ function Traffic({ members, now }) {
     ([, rate, median, p99]) => rate && t('{p99} (median {median})', { p99: formatMicros(p99), median: formatMicros(median) }),
   );
   return html`<div class="columns">
-    <${Card} title=${t('Requests per second')}><${Chart} series=${rates} now=${now} format=${formatNumber} /><//>
-    <${Card} title=${t('Latency, 99th percentile')}><${Chart} series=${latencies} now=${now} format=${formatMicros} /><//>
+    <${Card} title=${t('Requests per second')}><${Chart} series=${rates} now=${now} format=${formatNumber} minimum=${2} /><//>
+    <${Card} title=${t('Latency, 99th percentile')}><${Chart} series=${latencies} now=${now} format=${formatMicros} minimum=${1000} /><//>
   </div>`;
 }
 
@@ -171,8 +181,8 @@ function Certificates({ members }) {
   <//>`;
 }
 
-export function OverviewPage({ data, status }) {
-  return html`<${Verdict} data=${data} status=${status} />
+export function OverviewPage({ data, status, isConnected }) {
+  return html`${isConnected && html`<${Verdict} data=${data} status=${status} />`}
     <${Figures} data=${data} />
     ${data.members
       ? html`<${Members} members=${data.members} isPast=${Boolean(data.past)} />

@@ -1,6 +1,6 @@
 import { call } from '../api.js';
 import { gatewayKey, toBase64, utf8 } from '../bytes.js';
-import { Badge, Card, Countdown, Empty, Field, Incomplete, ParamInput, Table, Tags, Time, confirmChange } from '../components.js';
+import { Badge, Card, Countdown, Empty, Field, Incomplete, Notice, ParamInput, Table, Tags, Time, confirmChange } from '../components.js';
 import { linkTo, linkToKey, linkWith } from '../route.js';
 import { formatNumber, formatSeconds, t } from '../text.js';
 import { html } from '../view.js';
@@ -45,8 +45,9 @@ function askForOverride(instance, { title, explanation, field, changeOf }) {
     body: html`<p>${explanation}</p>
       ${field}
       <${Field} label=${t('Reason')}><input name="reason" defaultValue=${before.reason} /><//>
-      <${Field} label=${t('Undo automatically')} hint=${t('Until then, the override also stays when the instance restarts.')}>
+      <${Field} label=${t('Undo automatically')} hint=${t('A restart of the instance doesn’t undo it.')}>
         <select name="seconds">
+          ${before.hasLease && html`<option value="keep">${t('as set before')}</option>`}
           <option value="">${t('never')}</option>
           ${[300, 1800, 7200, 86400].map(seconds => html`<option value=${seconds}>
             ${t('after {duration}', { duration: formatSeconds(seconds) })}
@@ -55,9 +56,10 @@ function askForOverride(instance, { title, explanation, field, changeOf }) {
       <//>`,
     async action(fields) {
       const override = { status: before.status, weight: before.weight, ...changeOf(fields), reason: fields.reason };
-      const lease = fields.seconds ? (await call('lease/grant', { TTL: fields.seconds })).ID : 0;
+      const isKept = fields.seconds === 'keep';
+      const lease = fields.seconds && !isKept ? (await call('lease/grant', { TTL: fields.seconds })).ID : 0;
       const value = toBase64(utf8(JSON.stringify(override)));
-      await changeOverride(instance, { request_put: { key: gatewayKey(instance.overrideKey), value, lease } });
+      await changeOverride(instance, { request_put: { key: gatewayKey(instance.overrideKey), value, lease, ignore_lease: isKept } });
     },
   });
 }
@@ -69,19 +71,21 @@ function ResetButton({ instance }) {
     body: html`<p>${t('The status and the weight that the instance reports apply again.')}</p>`,
     action: () => changeOverride(instance, { request_delete_range: { key: gatewayKey(instance.overrideKey) } }),
   });
-  return html`<button onClick=${reset}>${t('Reset')}</button>`;
+  return html`<button aria-label="${t('Reset')}: ${instance.id}" onClick=${reset}>${t('Reset')}</button>`;
 }
 
 function Actions({ instance, isLast }) {
-  const warning = isLast && html` <strong>${t('No other instance on this page takes calls.')}</strong>`;
+  const warning = isLast && html`<${Notice} tone="bad">${t('No other instance on this page takes calls.')}<//>`;
   const drain = () => askForOverride(instance, {
     title: t('Drain {id}', instance),
-    explanation: [t('The instance finishes its calls and gets no new ones.'), warning],
+    explanation: t('The instance finishes its calls and gets no new ones.'),
+    field: warning,
     changeOf: () => ({ status: 'draining' }),
   });
   const maintain = () => askForOverride(instance, {
     title: t('Put {id} into maintenance', instance),
-    explanation: [t('The instance gets no calls.'), warning],
+    explanation: t('The instance gets no calls.'),
+    field: warning,
     changeOf: () => ({ status: 'maintenance' }),
   });
   const weigh = () => askForOverride(instance, {
@@ -92,10 +96,11 @@ function Actions({ instance, isLast }) {
     <//>`,
     changeOf: fields => ({ weight: Number(fields.weight) }),
   });
+  const button = (name, onClick) => html`<button aria-label="${name}: ${instance.id}" onClick=${onClick}>${name}</button>`;
   return instance.isWritable && html`<div class="actions">
-    <button onClick=${drain}>${t('Drain')}</button>
-    <button onClick=${maintain}>${t('Maintenance')}</button>
-    <button onClick=${weigh}>${t('Weight')}</button>
+    ${instance.status !== 'draining' && button(t('Drain'), drain)}
+    ${instance.status !== 'maintenance' && button(t('Maintenance'), maintain)}
+    ${button(t('Weight'), weigh)}
     ${instance.override && html`<${ResetButton} instance=${instance} />`}
   </div>`;
 }

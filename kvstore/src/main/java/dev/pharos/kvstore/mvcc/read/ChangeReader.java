@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads the last changes of some keys, newest first. It follows each key's chain of records, so its cost doesn't depend
@@ -40,9 +41,14 @@ public final class ChangeReader {
      * Returns the changes. Of those up to the compact revision, only the puts that the compaction kept are left.
      *
      * @param maxBytes the result ends with the change that reaches this size
+     * @param isCancelled asked before each key that needs the disk; if it is true, the result is empty
      */
-    public List<Event> read(List<KeyRange> ranges, long maxBytes) {
-        ranges.forEach(this::addNewestRecords);
+    public List<Event> read(List<KeyRange> ranges, long maxBytes, BooleanSupplier isCancelled) {
+        for (KeyRange range : ranges) {
+            if (!addNewestRecords(range, isCancelled)) {
+                return List.of();
+            }
+        }
         List<Event> changes = new ArrayList<>();
         long bytes = 0;
         while (changes.size() < limit && bytes < maxBytes && !positions.isEmpty()) {
@@ -62,11 +68,14 @@ public final class ChangeReader {
         return changes;
     }
 
-    private void addNewestRecords(KeyRange range) {
+    private boolean addNewestRecords(KeyRange range, BooleanSupplier isCancelled) {
         IndexCursor keys = snapshot.index().cursor(range);
         while (keys.next()) {
             SubRevision position = new SubRevision(keys.modifiedRevision(), keys.modifiedSub());
             if (position.revision() > revision) {
+                if (isCancelled.getAsBoolean()) {
+                    return false;
+                }
                 HistoryRow earlier = snapshot.recordAt(position, revision);
                 position = earlier == null ? SubRevision.NONE : earlier.revision();
             }
@@ -74,5 +83,6 @@ public final class ChangeReader {
                 positions.pollFirst();
             }
         }
+        return true;
     }
 }

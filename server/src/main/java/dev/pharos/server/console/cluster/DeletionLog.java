@@ -5,13 +5,13 @@ import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeResponse;
-import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Remembers which kind of command deleted keys in recent revisions, and for whom. The store's history doesn't have
@@ -37,29 +37,28 @@ public final class DeletionLog {
     /** By revision; guarded by {@code this}. */
     private final NavigableMap<Long, Deletion> deletions = new TreeMap<>();
 
-    /** The revision after the previous write; 0 before the first one. Owned by the apply thread. */
-    private long lastRevision;
-
-    /** Called on the apply thread for each command. */
-    public void onApplied(InternalRaftRequest request, AppliedResult result) {
-        if (result.isRejected()) {
-            return;
-        }
-        if (request.hasPut()) {
-            lastRevision = result.response(PutResponse.class).getHeader().getRevision();
-        } else if (request.hasDeleteRange()) {
-            DeleteRangeResponse response = result.response(DeleteRangeResponse.class);
-            onWrite(response.getHeader(), response.getDeleted() > 0, request, Cause.DELETED);
-        } else if (request.hasTxn()) {
-            TxnResponse response = result.response(TxnResponse.class);
-            onWrite(response.getHeader(), hasDeletions(response), request, Cause.DELETED);
-        } else if (request.hasLeaseRevoke()) {
-            ResponseHeader header = result.response(LeaseRevokeResponse.class).getHeader();
-            boolean isExpiry = request.getHeader().getAuthRevision() == AuthInfo.SYSTEM.revision();
-            // A lease without keys doesn't get a revision of its own.
-            boolean hadKeys = lastRevision > 0 && header.getRevision() > lastRevision;
-            onWrite(header, hadKeys, request, isExpiry ? Cause.LEASE_EXPIRED : Cause.LEASE_REVOKED);
-        }
+    /**
+     * Returns the observer of applied commands, for the apply thread. It goes by the type of the response, because an
+     * entry of a peer may have several commands, of which only one is executed.
+     *
+     * @param startRevision the revision of the store before the first command
+     */
+    public BiConsumer<InternalRaftRequest, AppliedResult> observer(long startRevision) {
+        return (request, result) -> {
+            Object response = result.isRejected() ? "" : result.response(Object.class);
+            String user = request.getHeader().getUsername();
+            if (response instanceof DeleteRangeResponse deletion && deletion.getDeleted() > 0) {
+                add(deletion.getHeader(), new Deletion(Cause.DELETED, user));
+            } else if (response instanceof TxnResponse txn && hasDeletions(txn)) {
+                add(txn.getHeader(), new Deletion(Cause.DELETED, user));
+            } else if (response instanceof LeaseRevokeResponse revoke
+                    && revoke.getHeader().getRevision() > startRevision) {
+                boolean isExpiry = request.getHeader().getAuthRevision() == AuthInfo.SYSTEM.revision();
+                add(
+                        revoke.getHeader(),
+                        isExpiry ? new Deletion(Cause.LEASE_EXPIRED, "") : new Deletion(Cause.LEASE_REVOKED, user));
+            }
+        };
     }
 
     private static boolean hasDeletions(TxnResponse txn) {
@@ -72,21 +71,9 @@ public final class DeletionLog {
         return false;
     }
 
-    private void onWrite(ResponseHeader header, boolean hasDeleted, InternalRaftRequest request, Cause cause) {
-        lastRevision = header.getRevision();
-        if (hasDeleted) {
-            add(
-                    lastRevision,
-                    new Deletion(
-                            cause,
-                            cause == Cause.LEASE_EXPIRED
-                                    ? ""
-                                    : request.getHeader().getUsername()));
-        }
-    }
-
-    private synchronized void add(long revision, Deletion deletion) {
-        deletions.put(revision, deletion);
+    /** The first command of a revision counts: revoking a lease without keys has that of the command before. */
+    private synchronized void add(ResponseHeader header, Deletion deletion) {
+        deletions.putIfAbsent(header.getRevision(), deletion);
         if (deletions.size() > MAX_DELETIONS) {
             deletions.pollFirstEntry();
         }

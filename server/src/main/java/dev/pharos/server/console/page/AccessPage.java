@@ -37,7 +37,7 @@ final class AccessPage {
 
     private JsonFields render() {
         Viewer viewer = request.viewer();
-        Optional<User> self = auth.findUser(viewer.user());
+        Optional<User> self = findUser(viewer.user());
         List<String> users = matching(
                 viewer.isRoot()
                         ? auth.userNames()
@@ -57,6 +57,14 @@ final class AccessPage {
                 .with("roles", shownRoles)
                 .with("isIncomplete", shownUsers.size() < users.size() || shownRoles.size() < roles.size())
                 .with("check", check());
+    }
+
+    /** An earlier user with the viewer's name, but another password, may have been somebody else. */
+    private Optional<User> findUser(String name) {
+        AuthState now = request.sources().member().auth();
+        return auth.findUser(name)
+                .filter(user -> request.viewer().isRoot()
+                        || now.findUser(name).map(User::getPassword).equals(Optional.of(user.getPassword())));
     }
 
     private List<String> matching(List<String> names) {
@@ -115,7 +123,7 @@ final class AccessPage {
         if (!request.viewer().isRoot() && !name.equals(request.viewer().user())) {
             throw new PageException(403, "only a user with the role root may check the permissions of other users");
         }
-        Optional<User> user = auth.findUser(name);
+        Optional<User> user = findUser(name);
         JsonFields json = new JsonFields().with("userExists", user.isPresent());
         for (Access access : Access.values()) {
             List<String> granting = user.orElse(User.getDefaultInstance()).getRolesList().stream()

@@ -2,6 +2,7 @@ package dev.pharos.server.console.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -10,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -39,6 +41,7 @@ final class CoordinationPage {
             Pattern.compile("(.+)/(?:[id]/|l/\\d{14}\\.)\\d{3}\\.\\d{16}\\.[0-9a-f]{16}");
     private static final Pattern TOPIC_SEGMENT = Pattern.compile("(.+)/s/\\d{10}");
     private static final Pattern TOPIC_SUBSCRIBERS = Pattern.compile("(.+)/w/[^/]+");
+    private static final Pattern RECIPE_PART = Pattern.compile("(?s).+/(read|write|claims|queue)");
     private static final int ITEM_ID_BYTES = 37;
     private static final int SEGMENT_BYTES = 10;
 
@@ -51,7 +54,7 @@ final class CoordinationPage {
     private final Set<String> topics = new TreeSet<>();
 
     /** By the name of the folder that they are in. */
-    private final Map<String, List<Contender>> contenders = new TreeMap<>();
+    private final NavigableMap<String, List<Contender>> contenders = new TreeMap<>();
 
     private final List<Map.Entry<Long, JsonFields>> holders = new ArrayList<>();
     private final List<Map.Entry<Long, JsonFields>> waiters = new ArrayList<>();
@@ -75,7 +78,7 @@ final class CoordinationPage {
         page.addIdleQueues();
         List<JsonFields> queues = page.describeAll(page.queues, page::describeQueue);
         List<JsonFields> topics = page.describeAll(page.topics, page::describeTopic);
-        List<JsonFields> locks = page.describeAll(page.lockNames(), page::describeLock);
+        List<JsonFields> locks = page.describeAll(page.lockNames(stop), page::describeLock);
         if (!request.isPast()) {
             request.sources()
                     .leases()
@@ -143,7 +146,9 @@ final class CoordinationPage {
     private void addContender(IndexCursor entry, int nameStart, long lease) {
         String folder = new String(buffer, 0, nameStart - 1, UTF_8);
         String name = new String(buffer, nameStart, entry.keyLength() - nameStart, UTF_8);
-        if (!folder.contains(filter) || !CONTENDER.matcher(name).matches()) {
+        // The parts of a larger recipe only make sense together.
+        if (!(folder.contains(filter) || RECIPE_PART.matcher(folder).matches())
+                || !CONTENDER.matcher(name).matches()) {
             return;
         }
         keys.get(entry.key()).filter(pair -> pair.lease() == lease).ifPresent(pair -> {
@@ -209,7 +214,8 @@ final class CoordinationPage {
                 .with("subscribers", count(name + "/w/"));
     }
 
-    private Set<String> lockNames() {
+    /** Leaves out the locks of which only some keys were read, because their waiters could look like holders. */
+    private Set<String> lockNames(Optional<Bytes> stop) {
         Set<String> names = new TreeSet<>();
         for (String folder : contenders.keySet()) {
             Matcher subscribers = TOPIC_SUBSCRIBERS.matcher(folder);
@@ -218,6 +224,12 @@ final class CoordinationPage {
                 names.add(isPartOfLargerRecipe(folder) ? parentOf(folder) : folder);
             }
         }
+        names.removeIf(name -> {
+            KeyRange range = KeyRange.prefix(Bytes.fromUtf8(name + "/"));
+            return !name.contains(filter)
+                    || !request.viewer().may(Access.READ, range)
+                    || stop.filter(range::contains).isPresent();
+        });
         return names;
     }
 
@@ -240,7 +252,12 @@ final class CoordinationPage {
             List<Contender> queue = inOrder(name);
             boolean isLock = queue.stream()
                     .allMatch(each -> each.value().isEmpty() || each.value().startsWith("pid "));
-            return describe(isLock ? "lock" : "election", queue, index -> index == 0, Set.of());
+            // A contender waits for all older keys with its prefix, also for those of a lock whose name continues its
+            // own.
+            boolean isBlocked = contenders.subMap(name + "/", name + "0").values().stream()
+                    .flatMap(List::stream)
+                    .anyMatch(other -> other.createRevision() < queue.get(0).createRevision());
+            return describe(isLock ? "lock" : "election", queue, index -> index == 0 && !isBlocked, Set.of());
         }
         if (contenders.containsKey(name + "/read")) {
             List<Contender> queue = inOrder(name + "/read");

@@ -4,31 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonElement;
 import com.google.gson.stream.JsonReader;
+import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.server.console.cluster.ClusterProblem;
+import dev.pharos.server.console.cluster.DeletionLog;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -38,27 +33,25 @@ import java.util.zip.GZIPInputStream;
 final class HaproxyPage {
     private static final int MAX_PROXIES = 200;
     private static final int MAX_CHANGES = 50;
-    private static final int MAX_GENERATION_BYTES = 4 << 20;
+    private static final int MAX_GENERATION_BYTES = 2 << 20;
     private static final int MAX_FILES = 100;
-    private static final int MAX_PORTS = 16;
-    private static final int MAX_ADDRESSES = 20_000;
-    private static final Pattern ADDRESS = Pattern.compile("[\\w.:\\[\\]-]++");
+    private static final Duration STOPPED_WARNING = Duration.ofHours(24);
     private static final String STATUS = "/status";
 
     private final PageRequest request;
     private final String prefix;
+
+    /** The proxies whose lease has expired lately. Their HAProxy may still run, with an old configuration. */
+    private final List<String> stopped = new ArrayList<>();
 
     /** The status of one running {@code haproxy-template}. */
     private record Proxy(String name, long lease, String problem, OptionalLong pinned, List<Generation> generations) {}
 
     private record Generation(long number, long timeMillis, long revision, String how) {}
 
-    /** The keys of an instance. */
-    private record Source(String service, List<Bytes> keys) {}
-
     private HaproxyPage(PageRequest request) {
         this.request = request;
-        this.prefix = ServiceRegistry.folderOf(request) + ".haproxy/";
+        this.prefix = "pharos.haproxy/" + ServiceRegistry.folderOf(request) + "/";
     }
 
     static JsonFields render(PageRequest request) {
@@ -69,6 +62,7 @@ final class HaproxyPage {
                 .findFirst();
         return new JsonFields()
                 .with("proxies", proxies.stream().map(page::describe).toList())
+                .with("stopped", page.stopped)
                 .with("selected", selected.map(Proxy::name))
                 .with(
                         "generations",
@@ -80,34 +74,54 @@ final class HaproxyPage {
 
     /** Returns the proxies that don't follow the registry. */
     static List<ClusterProblem> problems(PageRequest request) {
-        return new HaproxyPage(request)
-                .proxies().stream()
-                        .filter(proxy ->
-                                !proxy.problem().isEmpty() || proxy.pinned().isPresent())
-                        .map(proxy -> new ClusterProblem(
-                                proxy.problem().isEmpty() ? "proxy-pinned" : "proxy-failing",
-                                false,
-                                Map.of("proxy", proxy.name())))
-                        .toList();
+        HaproxyPage page = new HaproxyPage(request);
+        List<ClusterProblem> problems = page.proxies().stream()
+                .filter(proxy -> !proxy.problem().isEmpty() || proxy.pinned().isPresent())
+                .map(proxy -> new ClusterProblem(
+                        proxy.problem().isEmpty() ? "proxy-pinned" : "proxy-failing",
+                        false,
+                        Map.of("proxy", proxy.name())))
+                .collect(Collectors.toCollection(ArrayList::new));
+        page.stopped.forEach(name -> problems.add(new ClusterProblem("proxy-stopped", false, Map.of("proxy", name))));
+        return problems;
     }
 
     private List<Proxy> proxies() {
         List<Proxy> proxies = new ArrayList<>();
+        int prefixBytes = Bytes.fromUtf8(prefix).length();
         request.keys().walk(KeyRange.prefix(Bytes.fromUtf8(prefix)), entry -> {
-            if (entry.key().endsWith(Bytes.fromUtf8(STATUS))) {
+            if (entry.keyLength() > prefixBytes + STATUS.length() && entry.key().endsWith(Bytes.fromUtf8(STATUS))) {
                 request.keys().get(entry.key()).flatMap(this::decode).ifPresent(proxies::add);
+                if (hasExpired(entry) && stopped.size() < MAX_PROXIES) {
+                    stopped.add(nameOf(entry.key()));
+                }
             }
             return proxies.size() < MAX_PROXIES && !request.isFull();
         });
         return proxies;
     }
 
+    private boolean hasExpired(IndexCursor status) {
+        return !status.isLive()
+                && !request.keys().isChangedLater(status)
+                && request.isRecent(status.modifiedRevision(), STOPPED_WARNING)
+                && request.sources()
+                        .deletions()
+                        .find(status.modifiedRevision())
+                        .filter(deletion -> deletion.cause() == DeletionLog.Cause.LEASE_EXPIRED)
+                        .isPresent();
+    }
+
+    private String nameOf(Bytes statusKey) {
+        String key = statusKey.toUtf8();
+        return request.counted(key.substring(prefix.length(), key.length() - STATUS.length()));
+    }
+
     private Optional<Proxy> decode(EncodedKeyValue status) {
-        String key = status.key().toUtf8();
         return ServiceRegistry.decode(
                 status.value(),
                 json -> new Proxy(
-                        request.counted(key.substring(prefix.length(), key.length() - STATUS.length())),
+                        nameOf(status.key()),
                         status.lease(),
                         request.counted(ServiceRegistry.string(json, "problem")),
                         json.has("pinned") ? OptionalLong.of(json.get("pinned").getAsLong()) : OptionalLong.empty(),
@@ -202,73 +216,10 @@ final class HaproxyPage {
                 .toList();
     }
 
-    /**
-     * Finds the keys behind the lines of the files, without knowing the template: a line with the address of an
-     * instance comes from its key and its override, and the heading of the section around it from the settings of its
-     * service.
-     *
-     * @return for each file, the keys by the number of the line
-     */
     private Map<String, Map<Integer, Set<String>>> sourcesOfLines(Map<String, String> files, KeyReader keys) {
-        ServiceRegistry registry = new ServiceRegistry(keys, ServiceRegistry.folderOf(request));
-        Map<String, List<Source>> byAddress = new HashMap<>();
-        registry.forEachInstance("", instance -> {
-            List<Bytes> own = Stream.concat(
-                            Stream.of(instance.pair()),
-                            instance.override().map(ServiceRegistry.InstanceOverride::pair).stream())
-                    .map(pair -> pair.key().compact())
-                    .toList();
-            instance.registered()
-                    .ifPresent(registered -> registered.ports().values().stream()
-                            .limit(MAX_PORTS)
-                            .map(port -> ServiceRegistry.address(registered.host(), port))
-                            .forEach(address -> byAddress
-                                    .computeIfAbsent(address, first -> new ArrayList<>())
-                                    .add(new Source(instance.service(), own))));
-            return byAddress.size() < MAX_ADDRESSES && !keys.isOutOfTime();
-        });
+        LineSources finder = new LineSources(request, keys);
         Map<String, Map<Integer, Set<String>>> sources = new LinkedHashMap<>();
-        files.forEach((path, text) ->
-                sources.put(path, sourcesOfLines(text, byAddress, service -> keys.get(registry.settingsKey(service)))));
+        files.forEach((path, text) -> sources.put(path, finder.of(text)));
         return sources;
-    }
-
-    private Map<Integer, Set<String>> sourcesOfLines(
-            String text, Map<String, List<Source>> byAddress, Function<String, Optional<EncodedKeyValue>> settings) {
-        Map<Integer, Set<String>> sources = new TreeMap<>();
-        BiConsumer<Integer, Bytes> add = (line, key) ->
-                sources.computeIfAbsent(line, first -> new LinkedHashSet<>()).add(request.show(key));
-        int number = 0;
-        int headingNumber = 1;
-        String heading = "";
-        for (Iterator<String> lines = text.lines().iterator(); lines.hasNext() && !request.isFull(); ) {
-            String line = lines.next();
-            number++;
-            if (!line.isEmpty() && Character.isLetter(line.charAt(0))) {
-                heading = line;
-                headingNumber = number;
-            }
-            for (Matcher address = ADDRESS.matcher(line); address.find(); ) {
-                for (Source source : inSection(byAddress.getOrDefault(address.group(), List.of()), heading)) {
-                    for (Bytes key : source.keys()) {
-                        add.accept(number, key);
-                    }
-                    Optional<EncodedKeyValue> pair =
-                            sources.containsKey(headingNumber) ? Optional.empty() : settings.apply(source.service());
-                    if (pair.isPresent()) {
-                        add.accept(headingNumber, pair.get().key());
-                    }
-                }
-            }
-        }
-        return sources;
-    }
-
-    /** If instances of several services have the same address, prefers the service that the section is named after. */
-    private static List<Source> inSection(List<Source> sources, String heading) {
-        List<Source> named = sources.stream()
-                .filter(source -> (heading + " ").contains(" " + source.service() + " "))
-                .toList();
-        return named.isEmpty() ? sources : named;
     }
 }

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * <p>Each method throws a {@link RequestRejectedException} if the revision is compacted in the meantime.
  */
 final class KeyReader {
-    private static final int PAGE_PAIRS = 256;
+    private static final int PAGE_PAIRS = 64;
     private static final int PAGE_BYTES = 256 * 1024;
     private static final int ENTRIES_PER_CLOCK_CHECK = 64;
 
@@ -132,9 +132,12 @@ final class KeyReader {
                 .count();
     }
 
-    /** Returns the last changes in a range up to the revision, newest first, with about 8 MB of values at most. */
+    /**
+     * Returns the last changes in a range up to the revision, newest first, with about 8 MB of values at most; none if
+     * the time is up.
+     */
     List<Event> changes(KeyRange range, int limit) {
-        return view.changes(viewer.readableParts(range), revision, limit, 8 << 20);
+        return view.changes(viewer.readableParts(range), revision, limit, 8 << 20, this::isOutOfTime);
     }
 
     /** Returns the pair that a change replaced; empty if it created the key, or if that pair is compacted. */

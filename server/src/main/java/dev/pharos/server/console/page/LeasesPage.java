@@ -18,7 +18,8 @@ import java.util.TreeSet;
 
 /**
  * The page of the leases, in the order of their ids. A user without the role root only sees leases with keys, and only
- * if it may read all of them, as with the calls of the API.
+ * if it may read all of them, as with the calls of the API. For the past, it sees the leases of the keys that it may
+ * read.
  */
 final class LeasesPage {
     private static final int MAX_LEASES = 50;
@@ -141,7 +142,12 @@ final class LeasesPage {
     private JsonFields describe(long id, LeaseKeys lease) {
         return new JsonFields()
                 .with("id", LeaseExpiries.text(id))
-                .with("ttl", store.find(id).map(StoredLease::ttlSeconds))
+                .with(
+                        "ttl",
+                        store.find(id)
+                                .map(StoredLease::ttlSeconds)
+                                .filter(ttl ->
+                                        !request.isPast() || request.viewer().isRoot()))
                 .with("keyCount", lease.count)
                 .with(
                         "keys",

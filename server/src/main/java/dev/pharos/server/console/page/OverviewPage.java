@@ -1,11 +1,13 @@
 package dev.pharos.server.console.page;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.model.Event;
 import dev.pharos.server.console.cluster.ClusterMonitor.MemberStatus;
 import dev.pharos.server.console.cluster.ClusterProblem;
 import dev.pharos.server.console.cluster.ClusterSnapshot;
 import dev.pharos.server.console.cluster.MemberReport;
 import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +18,8 @@ import java.util.Optional;
 final class OverviewPage {
     private static final int MAX_SERVICE_PROBLEMS = 10;
     private static final int MAX_EVENTS = 10;
+    private static final int MAX_CHANGES = 200;
+    private static final Duration VANISHED_SERVICE_WARNING = Duration.ofMinutes(15);
 
     private final PageRequest request;
     private final List<ClusterProblem> problems = new ArrayList<>();
@@ -32,6 +36,7 @@ final class OverviewPage {
         OverviewPage page = new OverviewPage(request);
         request.cluster().ifPresent(cluster -> page.addCluster(cluster, statuses));
         page.addServices();
+        page.addVanishedServices();
         page.problems.addAll(HaproxyPage.problems(request));
         page.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
         return page.json
@@ -112,7 +117,7 @@ final class OverviewPage {
         ServiceTally tally = new ServiceTally();
         new ServiceRegistry(request).forEachInstance("", instance -> {
             tally.add(instance);
-            return !request.keys().isOutOfTime();
+            return true;
         });
         if (!request.keys().isOutOfTime()) {
             tally.endService();
@@ -120,6 +125,21 @@ final class OverviewPage {
                     .with("instances", tally.instances)
                     .with("available", tally.available);
         }
+    }
+
+    /** A service without instances has no keys, so only the history knows it. It may have been ended on purpose. */
+    private void addVanishedServices() {
+        ServiceRegistry registry = new ServiceRegistry(request);
+        request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
+                .filter(change -> change.kind() == Event.Kind.DELETE
+                        && request.isRecent(change.revision(), VANISHED_SERVICE_WARNING))
+                .flatMap(change -> registry.parseInstanceKey(change.key()).stream())
+                .map(ServiceRegistry.InstanceName::service)
+                .distinct()
+                .filter(service -> !registry.hasInstances(service) && !request.isFull())
+                .limit(MAX_SERVICE_PROBLEMS)
+                .forEach(service -> problems.add(
+                        new ClusterProblem("service-vanished", false, Map.of("service", request.counted(service)))));
     }
 
     /** Counts instances, which arrive service by service, and reports the services that nobody can call. */

@@ -114,6 +114,11 @@ final class PageRequest {
         return sources.cluster().timeline().timeOf(revision, nowMillis);
     }
 
+    /** Returns whether a revision is known to be at most this much older than the page's moment. */
+    boolean isRecent(long revision, Duration age) {
+        return timeOf(revision).orElse(Long.MIN_VALUE) >= moment().orElse(Long.MAX_VALUE) - age.toMillis();
+    }
+
     /** Returns the changes of the cluster up to the page's moment, oldest first; none before this member started. */
     List<ClusterSnapshot> clusterHistory() {
         return sources.cluster().snapshotsUntil(moment().orElse(0));

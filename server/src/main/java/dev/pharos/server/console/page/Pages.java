@@ -9,10 +9,16 @@ import dev.pharos.server.console.cluster.DeletionLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Renders the data of the console's pages by their names. Thread-safe; rendering blocks. */
 public final class Pages {
+    /** The parameters of all pages. Others are ignored. */
+    public static final Set<String> PARAMETERS = Set.of(
+            "revision time folder filter service port prefix from key version text values lease proxy generation user"
+                    .split(" "));
+
     /** Pages that have to look at every key say that they are incomplete after this time. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
 
@@ -25,6 +31,9 @@ public final class Pages {
             "haproxy", HaproxyPage::render,
             "access", AccessPage::render,
             "search", KeySearch::render);
+
+    /** Prometheus waits for ten seconds by default. */
+    private static final Duration PROMETHEUS_TIME_LIMIT = Duration.ofSeconds(5);
 
     private interface Page {
         JsonFields render(PageRequest request) throws InterruptedException;
@@ -76,7 +85,8 @@ public final class Pages {
                         "otherUrls",
                         cluster.members().stream()
                                 .filter(member ->
-                                        member.id() != sources.member().memberId())
+                                        member.id() != sources.member().memberId()
+                                                && !cluster.unreachable().contains(member.id()))
                                 .flatMap(member -> member.clientUrls().stream().limit(1))
                                 .toList())
                 .with("revision", view.revision())
@@ -92,6 +102,6 @@ public final class Pages {
      * @throws PageException if the answer would be incomplete
      */
     public String prometheusTargets(Map<String, String> parameters, Viewer viewer, long maxChars) {
-        return PrometheusTargets.render(new PageRequest(sources, parameters, viewer, TIME_LIMIT), maxChars);
+        return PrometheusTargets.render(new PageRequest(sources, parameters, viewer, PROMETHEUS_TIME_LIMIT), maxChars);
     }
 }

@@ -44,6 +44,9 @@ final class PrometheusTargets {
                 return true;
             });
         }
+        if (request.keys().isOutOfTime()) {
+            throw new PageException(503, "reading the instances took too long; ask for fewer with ?service=NAME");
+        }
         return json.append(']').toString();
     }
 

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,13 +24,15 @@ final class ServiceRegistry {
     private static final Set<String> AVAILABLE = Set.of("up", "warming", "degraded");
     private static final Set<String> UNAVAILABLE = Set.of("failing", "draining", "maintenance");
     private static final int DEFAULT_WEIGHT = 100;
+    private static final int MAX_WEIGHT = 1_000_000;
+    private static final int MAX_PORT = 65_535;
     private static final int MAX_JSON_BYTES = 256 * 1024;
 
     private final KeyReader keys;
     private final String folder;
 
-    /** What an operator has set for an instance, with the pair that says so. */
-    record InstanceOverride(EncodedKeyValue pair, Optional<String> status, Optional<Integer> weight, String reason) {}
+    /** What an operator has set for an instance. */
+    record InstanceOverride(Optional<String> status, Optional<Integer> weight, String reason) {}
 
     /** What an instance says about itself. */
     record Registered(
@@ -40,18 +43,26 @@ final class ServiceRegistry {
             String zone,
             String version,
             List<String> tags,
-            Map<String, String> metadata) {}
+            Map<String, String> metadata) {
+        Registered {
+            if (host.isBlank() || ports.values().stream().anyMatch(port -> port < 1 || port > MAX_PORT)) {
+                throw new IllegalArgumentException("no address");
+            }
+        }
+    }
 
     /**
      * An instance of a service.
      *
      * @param registered empty if the value is malformed; clients ignore such an instance
+     * @param override empty if there is no such pair, or it is malformed
      */
     record Instance(
             String service,
             String id,
             EncodedKeyValue pair,
             Optional<Registered> registered,
+            Optional<EncodedKeyValue> overridePair,
             Optional<InstanceOverride> override) {
         String status() {
             return registered
@@ -66,7 +77,9 @@ final class ServiceRegistry {
         }
 
         boolean takesCalls() {
-            return AVAILABLE.contains(status()) && weight() > 0;
+            return AVAILABLE.contains(status())
+                    && weight() > 0
+                    && registered.filter(own -> !own.ports().isEmpty()).isPresent();
         }
     }
 
@@ -96,6 +109,12 @@ final class ServiceRegistry {
         return Bytes.fromUtf8(String.join("/", folder, name.service(), INSTANCES, name.id()));
     }
 
+    boolean hasInstances(String service) {
+        return keys.count(KeyRange.prefix(instanceKey(new InstanceName(service, ""))))
+                        .orElse(1)
+                > 0;
+    }
+
     Bytes overrideKey(String service, String id) {
         return Bytes.fromUtf8(String.join("/", folder, service, OVERRIDES, id));
     }
@@ -104,15 +123,18 @@ final class ServiceRegistry {
         return Bytes.fromUtf8(String.join("/", folder, service, "settings"));
     }
 
-    /** Passes the instances of a service, or of all if the name is empty, to a visitor until it returns false. */
+    /**
+     * Passes the instances of a service, or of all if the name is empty, to a visitor until it returns false or the
+     * time is up.
+     */
     void forEachInstance(String service, Predicate<Instance> visitor) {
         keys.scan(
                 rangeOf(service),
-                pair -> parseInstanceKey(pair.key())
-                        .map(name -> new Instance(
-                                name.service(), name.id(), pair, decodeInstance(pair.value()), overrideOf(name)))
-                        .map(visitor::test)
-                        .orElse(true));
+                pair -> !keys.isOutOfTime()
+                        && parseInstanceKey(pair.key())
+                                .map(name -> toInstance(name, pair))
+                                .map(visitor::test)
+                                .orElse(true));
     }
 
     Optional<InstanceName> parseInstanceKey(Bytes key) {
@@ -130,20 +152,28 @@ final class ServiceRegistry {
                 : Optional.empty();
     }
 
-    private Optional<InstanceOverride> overrideOf(InstanceName name) {
-        return keys.get(overrideKey(name.service(), name.id())).flatMap(ServiceRegistry::decodeOverride);
+    private Instance toInstance(InstanceName name, EncodedKeyValue pair) {
+        Optional<EncodedKeyValue> override = keys.get(overrideKey(name.service(), name.id()));
+        Optional<Registered> registered = decodeInstance(pair.value())
+                .filter(own -> !name.service().isEmpty() && !name.id().isEmpty());
+        return new Instance(
+                name.service(),
+                name.id(),
+                pair,
+                registered,
+                override,
+                override.flatMap(ServiceRegistry::decodeOverride));
     }
 
     static Optional<InstanceOverride> decodeOverride(EncodedKeyValue pair) {
-        return decode(
-                pair.value(), json -> new InstanceOverride(pair, status(json), weight(json), string(json, "reason")));
+        return decode(pair.value(), json -> new InstanceOverride(status(json), weight(json), string(json, "reason")));
     }
 
     static Optional<Registered> decodeInstance(Bytes value) {
         return decode(
                 value,
                 json -> new Registered(
-                        json.get("host").getAsString(),
+                        hostOf(json),
                         entries(json.getAsJsonObject("ports"), JsonElement::getAsInt),
                         status(json).orElse("up"),
                         weight(json).orElse(DEFAULT_WEIGHT),
@@ -155,6 +185,14 @@ final class ServiceRegistry {
                                         .toList()
                                 : List.of(),
                         entries(json.getAsJsonObject("metadata"), JsonElement::getAsString)));
+    }
+
+    private static String hostOf(JsonObject json) {
+        if (json.has("since")) {
+            // Clients ignore an instance whose time they can't read.
+            Instant unused = Instant.parse(string(json, "since"));
+        }
+        return json.get("host").getAsString();
     }
 
     Map<String, String> settingsOf(String service) {
@@ -186,8 +224,8 @@ final class ServiceRegistry {
 
     private static Optional<Integer> weight(JsonObject json) {
         Optional<Integer> weight = Optional.ofNullable(json.get("weight")).map(JsonElement::getAsInt);
-        if (weight.orElse(0) < 0) {
-            throw new IllegalArgumentException("negative weight");
+        if (weight.orElse(0) < 0 || weight.orElse(0) > MAX_WEIGHT) {
+            throw new IllegalArgumentException("invalid weight");
         }
         return weight;
     }

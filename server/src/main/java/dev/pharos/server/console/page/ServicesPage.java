@@ -1,5 +1,6 @@
 package dev.pharos.server.console.page;
 
+import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.server.console.cluster.DeletionLog.Cause;
 import dev.pharos.server.console.cluster.DeletionLog.Deletion;
@@ -101,14 +102,11 @@ final class ServicesPage {
                     .with("overridesWithoutInstance", waiting)
                     .with("settings", page.registry.settingsOf(page.service));
         }
-        return json.with("isIncomplete", page.isIncomplete);
+        return json.with("isIncomplete", page.isIncomplete || request.keys().isOutOfTime());
     }
 
     private boolean add(Instance instance) {
-        if (request.keys().isOutOfTime()) {
-            isIncomplete = true;
-            return false;
-        }
+
         if (!filter.stream().allMatch(term -> matches(instance, term))) {
             return true;
         }
@@ -153,7 +151,7 @@ final class ServicesPage {
     }
 
     private JsonFields describe(Instance instance) {
-        JsonFields json = describe(new InstanceName(instance.service(), instance.id()), instance.override())
+        JsonFields json = describe(new InstanceName(instance.service(), instance.id()), instance.overridePair())
                 .with("key", request.show(instance.pair().key()))
                 .with("status", instance.status())
                 .with("weight", instance.weight())
@@ -171,23 +169,28 @@ final class ServicesPage {
         return json;
     }
 
-    private JsonFields describe(InstanceName name, Optional<InstanceOverride> override) {
+    private JsonFields describe(InstanceName name, Optional<EncodedKeyValue> override) {
         Bytes overrideKey = registry.overrideKey(name.service(), name.id());
         return new JsonFields()
                 .with("id", name.id())
                 .with("overrideKey", request.show(overrideKey))
                 .with("isWritable", request.viewer().mayWrite(overrideKey))
-                .with("override", override.map(this::describe));
+                .with("override", override.map(this::describeOverride));
     }
 
-    private JsonFields describe(InstanceOverride override) {
+    /** A malformed override has no effect, but it can be replaced or reset. */
+    private JsonFields describeOverride(EncodedKeyValue pair) {
+        Optional<InstanceOverride> override = ServiceRegistry.decodeOverride(pair);
         JsonFields json = new JsonFields()
-                .with("status", override.status())
-                .with("weight", override.weight())
-                .with("reason", request.counted(override.reason()))
-                .with("modRevision", override.pair().modRevision());
-        if (override.pair().lease() != 0) {
-            overrideLeases.add(Map.entry(override.pair().lease(), json));
+                .with("status", override.flatMap(InstanceOverride::status))
+                .with("weight", override.flatMap(InstanceOverride::weight))
+                .with(
+                        "reason",
+                        request.counted(override.map(InstanceOverride::reason).orElse("malformed")))
+                .with("modRevision", pair.modRevision())
+                .with("hasLease", pair.lease() != 0);
+        if (pair.lease() != 0) {
+            overrideLeases.add(Map.entry(pair.lease(), json));
         }
         return json;
     }
@@ -199,7 +202,7 @@ final class ServicesPage {
             registry.parseOverrideKey(pair.key())
                     .filter(name ->
                             request.keys().get(registry.instanceKey(name)).isEmpty())
-                    .ifPresent(name -> overrides.add(describe(name, ServiceRegistry.decodeOverride(pair))));
+                    .ifPresent(name -> overrides.add(describe(name, Optional.of(pair))));
             return overrides.size() < MAX_INSTANCES
                     && !request.isFull()
                     && !request.keys().isOutOfTime();
