@@ -33,6 +33,7 @@
     <module>client-shaded</module>
     <module>discovery-client</module>
     <module>haproxy-template</module>
+    <module>agent</module>
     <module>console-tests</module>
     <module>samples</module>
     <module>etcdctl</module>
@@ -89,6 +90,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <pebble.version>4.1.2</pebble.version>
     <dropwizard.version>4.2.39</dropwizard.version>
     <micrometer.version>1.16.9</micrometer.version>
@@ -252,6 +254,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
       <dependency>
         <groupId>io.pebbletemplates</groupId>

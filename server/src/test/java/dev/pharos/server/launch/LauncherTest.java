@@ -153,7 +153,7 @@ class LauncherTest {
         assertThat(Files.readAllLines(root.resolve("builds")))
                 .singleElement()
                 .asString()
-                .contains("-Pquick", "server,etcdctl,haproxy-template,samples");
+                .contains("-Pquick", "server,etcdctl,haproxy-template,agent,samples");
         assertThat(root.resolve("target/distribution/lib"))
                 .isDirectoryContaining("glob:**/pharos-server-1.jar")
                 .isDirectoryContaining("glob:**/pharos-etcdctl-1.jar");

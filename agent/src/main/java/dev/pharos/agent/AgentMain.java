@@ -1,0 +1,49 @@
+package dev.pharos.agent;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * The main class of {@code bin/pharos-agent}. It exits with 1 if it can't start, and with 2 for a wrong command line.
+ */
+public final class AgentMain {
+    private AgentMain() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        setDefault("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
+        // The JDK's HTTP server would wait for slow clients forever. These are seconds.
+        setDefault("sun.net.httpserver.maxReqTime", "10");
+        setDefault("sun.net.httpserver.maxRspTime", "10");
+        AgentOptions options = new AgentOptions();
+        CommandLine commandLine = options.commandLine();
+        try {
+            commandLine.parseArgs(arguments);
+            if (options.wantsHelp) {
+                exit(0, FileDescriptor.out, commandLine.getUsageMessage().stripTrailing());
+            }
+            NodeAgent agent = NodeAgent.start(options);
+            Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
+            new CountDownLatch(1).await();
+        } catch (ParameterException | IllegalArgumentException invalid) {
+            exit(2, FileDescriptor.err, "pharos-agent: " + invalid.getMessage() + "\n--help lists the options.");
+        } catch (IOException failure) {
+            exit(1, FileDescriptor.err, "pharos-agent: " + failure.getMessage());
+        }
+    }
+
+    private static void setDefault(String property, String value) {
+        System.getProperties().putIfAbsent(property, value);
+    }
+
+    private static void exit(int status, FileDescriptor stream, String message) {
+        new PrintWriter(new FileOutputStream(stream), true, UTF_8).println(message);
+        Runtime.getRuntime().halt(status);
+    }
+}

@@ -1,0 +1,252 @@
+package dev.pharos.agent;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pharos.agent.dns.DnsResponder;
+import dev.pharos.agent.dns.DnsServer;
+import dev.pharos.agent.dns.ServiceIndex;
+import dev.pharos.agent.dns.ServiceZone;
+import dev.pharos.agent.dns.SkyDnsPublisher;
+import dev.pharos.agent.dns.SkyDnsZone;
+import dev.pharos.agent.dns.Zone;
+import dev.pharos.agent.http.AgentApi;
+import dev.pharos.agent.registration.DefinitionFolder;
+import dev.pharos.agent.registration.ServiceDefinition;
+import dev.pharos.agent.registration.ServiceDefinition.Commands;
+import dev.pharos.client.Client;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.catalog.SelfPreservationOptions;
+import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.recipes.cache.PrefixCache;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.xbill.DNS.Name;
+
+/** A running agent. It starts without the cluster, and serves until it is closed. */
+final class NodeAgent implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
+    private static final int DEREGISTERING_THREADS = 4;
+
+    private final AgentOptions options;
+    private final DiscoveryKeys keys;
+
+    /** Newest first. */
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    private NodeAgent(AgentOptions options) {
+        this.options = options;
+        this.keys = new DiscoveryKeys(options.folder);
+    }
+
+    /**
+     * Starts an agent. If that fails, nothing is left running.
+     *
+     * @throws IOException if a folder or an address can't be used; the message says what to do
+     * @throws IllegalArgumentException if an option is invalid
+     */
+    static NodeAgent start(AgentOptions options) throws IOException {
+        NodeAgent agent = new NodeAgent(options);
+        try {
+            agent.open();
+            return agent;
+        } catch (IOException | RuntimeException failure) {
+            agent.close();
+            throw failure;
+        }
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private void open() throws IOException {
+        Optional<InetSocketAddress> dnsAddress = AgentOptions.parseAddress("--dns-addr", options.dnsAddress);
+        Optional<InetSocketAddress> httpAddress = AgentOptions.parseAddress("--http-addr", options.httpAddress);
+        lockDataDir();
+        Client client = own(options.connect(options.endpoints));
+        ServiceCatalog catalog = openCatalog(client, options.datacenter);
+        ServiceIndex index = own(new ServiceIndex(catalog));
+        List<Zone> zones = new ArrayList<>(serviceZones(index));
+        zones.addAll(openSkyDns(client, catalog));
+        InetAddress ownAddress = dnsAddress
+                .map(InetSocketAddress::getAddress)
+                .filter(address -> !address.isAnyLocalAddress())
+                .orElse(InetAddress.getLoopbackAddress());
+        DnsResponder responder = new DnsResponder(zones, options.dns(), ownAddress);
+
+        DiscoveryClient discovery =
+                own(DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(keys)));
+        String host = options.advertiseHost != null
+                ? options.advertiseHost
+                : discovery.advertisedAddress().host();
+        ExecutorService background =
+                Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
+        own(background::shutdownNow);
+        DefinitionFolder files =
+                own(new DefinitionFolder(options.servicesDir, defaults(host, Commands.ALLOWED), discovery, background));
+        DefinitionFolder saved =
+                own(new DefinitionFolder(savedDir(), defaults(host, Commands.REFUSED), discovery, background));
+        saved.scan();
+
+        listen("DNS", "--dns-addr", dnsAddress, address -> new DnsServer(address, responder));
+        listen(
+                "HTTP",
+                "--http-addr",
+                httpAddress,
+                address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, responder)));
+        ScheduledExecutorService scanner =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("definitions", true));
+        own(scanner::shutdown);
+        Future<?> unused = scanner.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
+        LOG.log(
+                System.Logger.Level.INFO,
+                "ready: following {0}, and registering the services in {1} as {2}",
+                options.endpoints,
+                options.servicesDir,
+                host);
+    }
+
+    private Path savedDir() {
+        return options.dataDir.resolve("services");
+    }
+
+    private void lockDataDir() throws IOException {
+        FileChannel lock;
+        try {
+            Files.createDirectories(
+                    savedDir(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            lock = own(FileChannel.open(
+                    options.dataDir.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+        } catch (IOException unusable) {
+            throw new IOException(
+                    "can't use " + options.dataDir + " (" + unusable + "); choose another --data-dir", unusable);
+        }
+        if (lock.tryLock() == null) {
+            throw new IOException("another agent uses " + options.dataDir + "; stop it, or choose another --data-dir");
+        }
+    }
+
+    private ServiceCatalog openCatalog(Client client, String datacenter) {
+        ServiceCatalog catalog = ServiceCatalog.open(
+                client,
+                keys,
+                keys.rootPrefix(),
+                SelfPreservationOptions.defaults(),
+                Optional.of(options.dataDir.resolve(URLEncoder.encode(datacenter, UTF_8) + ".services")));
+        Future<?> unused = catalog.ready()
+                .thenAccept(services -> LOG.log(
+                        System.Logger.Level.INFO,
+                        "the registry of {0} has answered; services: {1}",
+                        datacenter,
+                        services.size()));
+        return catalog;
+    }
+
+    private List<Zone> serviceZones(ServiceIndex local) {
+        Map<String, ServiceIndex> indexes =
+                new LinkedHashMap<>(Map.of(options.datacenter.toLowerCase(Locale.ROOT), local));
+        Objects.requireNonNullElse(options.remoteDatacenters, Map.<String, String>of())
+                .forEach((name, urls) -> {
+                    if (indexes.containsKey(name.toLowerCase(Locale.ROOT))) {
+                        throw new IllegalArgumentException(
+                                "two datacenters are named " + name + "; --datacenter names this agent's own");
+                    }
+                    indexes.put(
+                            name.toLowerCase(Locale.ROOT),
+                            own(new ServiceIndex(openCatalog(own(options.connect(urls)), name))));
+                });
+        return options.domains.stream()
+                .<Zone>map(domain -> new ServiceZone(domain, indexes, options.dns()))
+                .toList();
+    }
+
+    private List<Zone> openSkyDns(Client client, ServiceCatalog catalog) {
+        List<Name> domains = Objects.requireNonNullElse(options.skyDnsDomains, List.of());
+        if (domains.isEmpty() && options.skyDnsPublished == null) {
+            return List.of();
+        }
+        String path = options.skyDnsPath.replaceFirst("/+$", "");
+        PrefixCache records = own(PrefixCache.open(client, path + "/", options.dataDir.resolve("skydns.records")));
+        if (options.skyDnsPublished != null) {
+            own(new SkyDnsPublisher(client, catalog, records, path, options.skyDnsPublished));
+        }
+        return domains.stream()
+                .<Zone>map(domain -> new SkyDnsZone(domain, path, records, options.dns()))
+                .toList();
+    }
+
+    private ServiceDefinition.Defaults defaults(String host, Commands commands) {
+        InstanceAttributes attributes = InstanceAttributes.EMPTY
+                .withZone(Objects.requireNonNullElse(options.zone, ""))
+                .with(ServiceIndex.NODE, options.node != null ? options.node : hostName());
+        return new ServiceDefinition.Defaults(host, attributes, commands);
+    }
+
+    /** Asks the kernel, because Java would ask DNS, which may be this very agent. */
+    private static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException notLinux) {
+            return "localhost";
+        }
+    }
+
+    private interface Listener {
+        AutoCloseable open(InetSocketAddress address) throws IOException;
+    }
+
+    private void listen(String protocol, String flag, Optional<InetSocketAddress> address, Listener listener)
+            throws IOException {
+        if (address.isEmpty()) {
+            return;
+        }
+        String text = NetUtil.toSocketAddressString(address.get());
+        try {
+            own(listener.open(address.get()));
+        } catch (IOException unusable) {
+            throw new IOException(
+                    "can't serve " + protocol + " at " + text + " (" + unusable.getMessage() + "); choose another "
+                            + flag,
+                    unusable);
+        }
+        LOG.log(System.Logger.Level.INFO, "serving {0} at {1}", protocol, text);
+    }
+
+    @Override
+    public void close() {
+        while (!resources.isEmpty()) {
+            try {
+                resources.pop().close();
+            } catch (Exception failure) {
+                LOG.log(System.Logger.Level.WARNING, "a part of the agent didn't stop cleanly", failure);
+            }
+        }
+    }
+}

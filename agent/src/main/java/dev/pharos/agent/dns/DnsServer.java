@@ -1,0 +1,151 @@
+package dev.pharos.agent.dns;
+
+import dev.pharos.agent.dns.DnsResponder.Transport;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.LengthFieldPrepender;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Serves DNS at one address, over UDP and TCP, on one thread. Thread-safe. */
+// A failed write needs no handling: the client asks again.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class DnsServer implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(DnsServer.class.getName());
+    private static final int MAX_TCP_CONNECTIONS = 256;
+    private static final int TCP_IDLE_SECONDS = 10;
+    private static final int LENGTH_BYTES = 2;
+    private static final int MAX_UNREAD_BYTES = 128 * 1024;
+    private static final int DATAGRAMS_PER_READ = 64;
+    private static final int UDP_BUFFER_BYTES = 1 << 20;
+
+    private final DnsResponder responder;
+    private final EventLoopGroup loop =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("dns", true), NioIoHandler.newFactory());
+
+    /** Oldest first. Owned by the event loop. */
+    private final Set<Channel> connections = new LinkedHashSet<>();
+
+    /**
+     * Starts to listen.
+     *
+     * @throws IOException if the address can't be used
+     */
+    public DnsServer(InetSocketAddress address, DnsResponder responder) throws IOException {
+        this.responder = responder;
+        for (ChannelFuture binding : List.of(udp().bind(address), tcp().bind(address))) {
+            if (!binding.awaitUninterruptibly().isSuccess()) {
+                close();
+                throw new IOException(String.valueOf(binding.cause().getMessage()), binding.cause());
+            }
+        }
+    }
+
+    private Bootstrap udp() {
+        return new Bootstrap()
+                .group(loop)
+                .channel(NioDatagramChannel.class)
+                .option(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES)
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(DnsResponder.MAX_UDP_BYTES)
+                                .maxMessagesPerRead(DATAGRAMS_PER_READ))
+                .handler(new UdpHandler());
+    }
+
+    private ServerBootstrap tcp() {
+        return new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(0, MAX_UNREAD_BYTES))
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel connection) {
+                        admit(connection);
+                        // The timeout is behind the decoder, so only whole questions keep a connection open.
+                        connection
+                                .pipeline()
+                                .addLast(
+                                        new LengthFieldBasedFrameDecoder(
+                                                DnsResponder.MAX_UDP_BYTES, 0, LENGTH_BYTES, 0, LENGTH_BYTES),
+                                        new LengthFieldPrepender(LENGTH_BYTES),
+                                        new ReadTimeoutHandler(TCP_IDLE_SECONDS),
+                                        new TcpHandler());
+                    }
+                });
+    }
+
+    /** The oldest connection makes room, so that idle ones can't keep everybody else out. */
+    private void admit(Channel connection) {
+        if (connections.size() >= MAX_TCP_CONNECTIONS) {
+            Channel oldest = connections.iterator().next();
+            connections.remove(oldest);
+            oldest.close();
+        }
+        connections.add(connection);
+        connection.closeFuture().addListener(closed -> connections.remove(connection));
+    }
+
+    private final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket packet) {
+            if (ctx.channel().isWritable()) {
+                responder
+                        .respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP)
+                        .ifPresent(response -> ctx.writeAndFlush(
+                                new DatagramPacket(Unpooled.wrappedBuffer(response), packet.sender())));
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
+            LOG.log(System.Logger.Level.WARNING, "a DNS question got no answer", failure);
+        }
+    }
+
+    private final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, ByteBuf question) {
+            Optional<byte[]> response = ctx.channel().isWritable()
+                    ? responder.respond(ByteBufUtil.getBytes(question), Transport.TCP)
+                    : Optional.empty();
+            response.ifPresentOrElse(bytes -> ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes)), ctx::close);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable failure) {
+            LOG.log(System.Logger.Level.DEBUG, "closing a DNS connection", failure);
+            ctx.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}

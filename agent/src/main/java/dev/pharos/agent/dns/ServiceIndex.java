@@ -1,0 +1,206 @@
+package dev.pharos.agent.dns;
+
+import static java.util.Objects.requireNonNull;
+
+import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
+import com.github.benmanes.caffeine.cache.CacheLoader;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.discovery.catalog.CatalogUpdate;
+import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.text.GoDuration;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** The services of one datacenter, prepared for questions by name, by node and by address. Thread-safe. */
+public final class ServiceIndex implements AutoCloseable {
+    /** The key in an instance's metadata that names its machine. */
+    public static final String NODE = "node";
+
+    private static final System.Logger LOG = System.getLogger(ServiceIndex.class.getName());
+    private static final int MAX_HOST_NAMES = 10_000;
+    private static final Duration HOST_NAME_REFRESH = Duration.ofSeconds(30);
+
+    private final ServiceCatalog catalog;
+    private final Subscription subscription;
+    private final Map<String, Service> services = new ConcurrentHashMap<>();
+    private final Map<String, Set<Instance>> byNode = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Set<Instance>> byAddress = new ConcurrentHashMap<>();
+
+    /** Names that differ only in case are one name in DNS. Owned by the catalog's listener. */
+    private final Map<String, Set<String>> spellings = new HashMap<>();
+
+    private final ExecutorService resolver =
+            Executors.newFixedThreadPool(2, new DefaultThreadFactory("host-names", true));
+
+    /** Its size also limits the queue of the resolver, which has at most one task for each entry. */
+    private final AsyncLoadingCache<String, List<InetAddress>> hostNames = Caffeine.newBuilder()
+            .maximumSize(MAX_HOST_NAMES)
+            .refreshAfterWrite(HOST_NAME_REFRESH)
+            .executor(resolver)
+            .buildAsync(new CacheLoader<String, List<InetAddress>>() {
+                @Override
+                public List<InetAddress> load(String host) {
+                    return reload(host, List.of());
+                }
+
+                @Override
+                public List<InetAddress> reload(String host, List<InetAddress> known) {
+                    try {
+                        return List.of(InetAddress.getAllByName(host));
+                    } catch (UnknownHostException unknown) {
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "can''t resolve the host of an instance: {0}",
+                                unknown.getMessage());
+                        return known;
+                    }
+                }
+            });
+
+    private volatile boolean isFilled;
+
+    /** @param address empty if the instance has registered a host name */
+    record Instance(ServiceInstance registered, Optional<InetAddress> address, boolean isPreserved) {
+        String node() {
+            return registered.attributes().metadata().getOrDefault(NODE, "").toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** @param instances in the order of their ids */
+    record Service(List<Instance> instances, long revision, Optional<Duration> ttl) {}
+
+    /** Follows a catalog, and closes it at the end. */
+    public ServiceIndex(ServiceCatalog catalog) {
+        this.catalog = catalog;
+        this.subscription = catalog.addListener(this::onUpdate);
+        // An empty registry causes no update. A full one must not count as filled before its services are here.
+        Future<?> unused = catalog.ready().thenAccept(first -> {
+            if (first.isEmpty()) {
+                isFilled = true;
+            }
+        });
+    }
+
+    private void onUpdate(CatalogUpdate update) {
+        Set<String> changed = new HashSet<>();
+        for (String name : update.changed()) {
+            String label = name.toLowerCase(Locale.ROOT);
+            spellings.computeIfAbsent(label, first -> new TreeSet<>()).add(name);
+            changed.add(label);
+        }
+        changed.forEach(label -> update(label, update.after()));
+        if (!update.after().isEmpty()) {
+            isFilled = true;
+        }
+    }
+
+    private void update(String label, Map<String, ServiceSnapshot> all) {
+        Set<String> names = requireNonNull(spellings.get(label));
+        names.retainAll(all.keySet());
+        List<ServiceSnapshot> snapshots = names.stream().map(all::get).toList();
+        List<Instance> instances = snapshots.stream()
+                .flatMap(snapshot -> snapshot.instances().stream()
+                        .map(each -> new Instance(
+                                each,
+                                DnsRecords.parseAddress(each.host()),
+                                snapshot.preserved().contains(each.id()))))
+                .toList();
+        instances.forEach(this::add);
+        Service before;
+        if (snapshots.isEmpty()) {
+            spellings.remove(label);
+            before = services.remove(label);
+        } else {
+            before = services.put(label, new Service(instances, snapshots.get(0).revision(), ttlOf(snapshots.get(0))));
+        }
+        if (before != null) {
+            Set<Instance> kept = new HashSet<>(instances);
+            before.instances().stream()
+                    .filter(instance -> !kept.contains(instance))
+                    .forEach(this::remove);
+        }
+    }
+
+    private static Optional<Duration> ttlOf(ServiceSnapshot snapshot) {
+        try {
+            return Optional.ofNullable(snapshot.settings().values().get("dns-ttl"))
+                    .map(GoDuration::parse)
+                    .filter(ttl -> !ttl.isNegative() && ttl.toSeconds() <= Integer.MAX_VALUE);
+        } catch (IllegalArgumentException malformed) {
+            LOG.log(System.Logger.Level.WARNING, "ignored the setting dns-ttl: {0}", malformed.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private void add(Instance instance) {
+        // Starts to resolve a host name before the first question needs it.
+        List<InetAddress> unused = addressesOf(instance);
+        instance.address()
+                .ifPresent(address -> byAddress
+                        .computeIfAbsent(address, first -> ConcurrentHashMap.newKeySet())
+                        .add(instance));
+        if (!instance.node().isEmpty()) {
+            byNode.computeIfAbsent(instance.node(), first -> ConcurrentHashMap.newKeySet())
+                    .add(instance);
+        }
+    }
+
+    private void remove(Instance instance) {
+        instance.address().ifPresent(address -> remove(byAddress, address, instance));
+        remove(byNode, instance.node(), instance);
+    }
+
+    private static <K> void remove(Map<K, Set<Instance>> index, K key, Instance instance) {
+        index.computeIfPresent(
+                key, (same, instances) -> instances.remove(instance) && instances.isEmpty() ? null : instances);
+    }
+
+    /** Returns how old the services may be. */
+    public Duration age() {
+        return isFilled ? catalog.age() : Zone.NEVER_FILLED;
+    }
+
+    Optional<Service> find(String label) {
+        return Optional.ofNullable(services.get(label));
+    }
+
+    Collection<Instance> onNode(String node) {
+        return byNode.getOrDefault(node, Set.of());
+    }
+
+    Collection<Instance> at(InetAddress address) {
+        return byAddress.getOrDefault(address, Set.of());
+    }
+
+    /** Returns the addresses of an instance; none while its host name isn't resolved. Doesn't block. */
+    List<InetAddress> addressesOf(Instance instance) {
+        return instance.address()
+                .map(List::of)
+                .orElseGet(() -> hostNames.get(instance.registered().host()).getNow(List.of()));
+    }
+
+    @Override
+    public void close() {
+        subscription.close();
+        catalog.close();
+        resolver.shutdownNow();
+    }
+}

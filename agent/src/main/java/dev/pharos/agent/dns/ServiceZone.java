@@ -1,0 +1,341 @@
+package dev.pharos.agent.dns;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pharos.agent.dns.ServiceIndex.Instance;
+import dev.pharos.agent.dns.ServiceIndex.Service;
+import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.discovery.model.InstanceStatus;
+import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.proto.raftpb.Entry;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.PTRRecord;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.SRVRecord;
+import org.xbill.DNS.Type;
+
+/**
+ * The registered services under names like Consul's. Each may have a datacenter in front of the domain.
+ *
+ * <pre>
+ *   [FILTER.]SERVICE.service        the instances that take calls; a filter is a tag, a zone or a version
+ *   _SERVICE._PORT[.service]        the same (RFC 2782); the second label is tcp, udp, a port's name or a filter
+ *   why.[FILTER.]SERVICE.service    TXT: all instances, and why they are left out
+ *   NODE.node                       the addresses of the instances on a machine
+ *   HEX.addr                        an address; the target of SRV records
+ * </pre>
+ */
+public final class ServiceZone implements Zone {
+    private static final String SERVICE = "service";
+    private static final Set<String> KINDS = Set.of(SERVICE, "node", "addr");
+    private static final Pattern HEX_ADDRESS = Pattern.compile("\\p{XDigit}{8}|\\p{XDigit}{32}");
+    private static final int MAX_SRV_WEIGHT = 65_535;
+
+    private final Name origin;
+    private final DnsOptions options;
+    private final Datacenter local;
+    private final Map<String, Datacenter> datacenters = new HashMap<>();
+
+    /** @param addressDomain the domain of the targets of its SRV records */
+    private record Datacenter(ServiceIndex index, Name addressDomain) {}
+
+    /** A question for instances. A port's name counts only for instances that have it; for others it is a filter. */
+    private record Selection(Service service, List<String> filter, String portOrFilter) {}
+
+    /**
+     * Creates the zone.
+     *
+     * @param indexes by the names of their datacenters, in lower case; the first is this agent's own
+     * @throws IllegalArgumentException if a datacenter has a name that can't be a label here
+     */
+    public ServiceZone(Name origin, Map<String, ServiceIndex> indexes, DnsOptions options) {
+        this.origin = origin;
+        this.options = options;
+        indexes.forEach((name, index) -> {
+            Optional<Name> addressDomain = DnsRecords.parseName("addr." + name + "." + origin);
+            if (addressDomain.isEmpty() || !name.matches("[a-z0-9][a-z0-9-]*") || KINDS.contains(name)) {
+                throw new IllegalArgumentException(
+                        "\"" + name + "\" can't name a datacenter; use letters, digits and hyphens, as in dc1");
+            }
+            datacenters.put(name, new Datacenter(index, addressDomain.get()));
+        });
+        this.local = requireNonNull(datacenters.get(indexes.keySet().iterator().next()));
+    }
+
+    @Override
+    public Name origin() {
+        return origin;
+    }
+
+    @Override
+    public Answer lookUp(Name name, int type) {
+        List<String> labels = DnsRecords.labelsBefore(name, origin);
+        Datacenter datacenter = local;
+        if (!labels.isEmpty() && datacenters.containsKey(last(labels))) {
+            datacenter = requireNonNull(datacenters.get(labels.remove(labels.size() - 1)));
+        }
+        Duration age = datacenter.index().age();
+        String kind = !labels.isEmpty() && KINDS.contains(last(labels)) ? labels.remove(labels.size() - 1) : "";
+        boolean hasUnderscores = labels.size() <= 2 && labels.stream().allMatch(label -> label.startsWith("_"));
+        // A resolver that asks label by label gives up at NXDOMAIN (RFC 8020), so the names on the way exist.
+        if (labels.isEmpty() || (hasUnderscores && labels.size() == 1)) {
+            return Answer.of(List.of(), age);
+        }
+        Optional<Answer> answer = switch (kind.isEmpty() && hasUnderscores ? SERVICE : kind) {
+            case SERVICE -> lookUpService(name, type, labels, datacenter);
+            case "node" -> lookUpNode(name, type, String.join(".", labels), datacenter.index());
+            case "addr" -> lookUpAddress(name, type, String.join(".", labels));
+            default -> Optional.empty();
+        };
+        return answer.orElseGet(() -> Answer.noSuchName(age));
+    }
+
+    private static String last(List<String> labels) {
+        return labels.get(labels.size() - 1);
+    }
+
+    private Optional<Answer> lookUpService(Name name, int type, List<String> labels, Datacenter datacenter) {
+        ServiceIndex index = datacenter.index();
+        if (type == Type.TXT && labels.size() > 1 && labels.get(0).equals("why")) {
+            return Optional.of(explain(name, select(labels.subList(1, labels.size()), index), index.age()));
+        }
+        return select(labels, index).flatMap(selection -> {
+            List<Instance> chosen = new ArrayList<>();
+            for (Instance instance : selection.service().instances()) {
+                if (reasonToLeaveOut(instance, selection).isEmpty()) {
+                    chosen.add(instance);
+                }
+            }
+            return chosen.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(answer(name, type, shuffle(chosen), selection, datacenter));
+        });
+    }
+
+    /** The name of a service may have dots, so the longest one that exists is taken. */
+    private static Optional<Selection> select(List<String> labels, ServiceIndex index) {
+        if (labels.size() == 2 && labels.get(0).startsWith("_") && labels.get(1).startsWith("_")) {
+            String second = labels.get(1).substring(1);
+            return index.find(labels.get(0).substring(1)).map(service -> new Selection(service, List.of(), second));
+        }
+        for (int start = 0; start < labels.size(); start++) {
+            Optional<Service> service = index.find(String.join(".", labels.subList(start, labels.size())));
+            if (service.isPresent()) {
+                return Optional.of(new Selection(service.get(), labels.subList(0, start), ""));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns an empty text for an instance that belongs into the answer. */
+    private String reasonToLeaveOut(Instance instance, Selection selection) {
+        ServiceInstance registered = instance.registered();
+        if (!registered.isAvailable()) {
+            return registered.unavailableReason();
+        }
+        if (options.isOnlyPassing() && registered.status() != InstanceStatus.UP) {
+            return registered.status().text();
+        }
+        String second = selection.portOrFilter();
+        if (!second.isEmpty()
+                && !second.equals("tcp")
+                && !second.equals("udp")
+                && namedPort(registered, second).isEmpty()
+                && !matches(registered, second)) {
+            return "no port, tag, zone or version " + second;
+        }
+        // As in Consul, a tag may have dots. Otherwise each label is a filter of its own.
+        List<String> filter = selection.filter();
+        return filter.isEmpty()
+                        || matches(registered, String.join(".", filter))
+                        || filter.stream().allMatch(label -> matches(registered, label))
+                ? ""
+                : "no tag, zone or version " + String.join(".", filter);
+    }
+
+    /** The label {@code v2} stands for the versions 2, v2 and 2.1, but not for 20. */
+    private static boolean matches(ServiceInstance instance, String label) {
+        InstanceAttributes attributes = instance.attributes();
+        String version = attributes.version().toLowerCase(Locale.ROOT);
+        return attributes.zone().equalsIgnoreCase(label)
+                || attributes.tags().stream().anyMatch(label::equalsIgnoreCase)
+                || version.equals(label)
+                || (!version.isEmpty()
+                        && ((version.startsWith("v") ? version : "v" + version) + ".").startsWith(label + "."));
+    }
+
+    private static Optional<Integer> namedPort(ServiceInstance instance, String name) {
+        return instance.ports().entrySet().stream()
+                .filter(port -> port.getKey().equalsIgnoreCase(name))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    private static double weightOf(Instance instance) {
+        return instance.registered().weight() * instance.registered().status().weightFactor();
+    }
+
+    /**
+     * Orders instances at random, so that each comes first in proportion to its weight (Efraimidis and Spirakis): most
+     * clients only use the first address.
+     */
+    private List<Instance> shuffle(List<Instance> instances) {
+        long[] order = new long[instances.size()];
+        for (int i = 0; i < order.length; i++) {
+            float key = (float) (ThreadLocalRandom.current().nextExponential() / weightOf(instances.get(i)));
+            order[i] = (long) Float.floatToIntBits(key) << Integer.SIZE | i;
+        }
+        Arrays.sort(order);
+        List<Instance> shuffled = new ArrayList<>();
+        for (int i = 0; i < order.length; i++) {
+            shuffled.add(instances.get((int) order[i]));
+        }
+        return shuffled;
+    }
+
+    private Answer answer(Name name, int type, List<Instance> instances, Selection selection, Datacenter datacenter) {
+        long ttl = selection.service().ttl().orElse(options.ttl()).toSeconds();
+        ServiceIndex index = datacenter.index();
+        if (type == Type.A || type == Type.AAAA) {
+            return addresses(name, type, ttl, instances, index);
+        }
+        List<Entry> entries = new ArrayList<>();
+        for (Instance instance : instances.subList(0, Math.min(instances.size(), options.answerLimit()))) {
+            if (type == Type.SRV) {
+                srv(name, ttl, instance, selection.portOrFilter(), datacenter).ifPresent(entries::add);
+            } else if (type == Type.TXT) {
+                entries.add(Entry.of(DnsRecords.text(name, ttl, describe(instance.registered()))));
+            }
+        }
+        return Answer.of(entries, index.age());
+    }
+
+    /** "No such record" would be cached, so it isn't said while a host name is unresolved. */
+    private Answer addresses(Name name, int type, long ttl, Collection<Instance> instances, ServiceIndex index) {
+        Set<InetAddress> seen = new HashSet<>();
+        List<Entry> entries = new ArrayList<>();
+        boolean isComplete = true;
+        for (Instance instance : instances) {
+            List<InetAddress> addresses = index.addressesOf(instance);
+            isComplete &= !addresses.isEmpty();
+            for (InetAddress address : addresses) {
+                if (entries.size() < options.answerLimit() && DnsRecords.fits(address, type) && seen.add(address)) {
+                    entries.add(Entry.of(DnsRecords.address(name, ttl, address)));
+                }
+            }
+        }
+        return new Answer(entries.isEmpty() && !isComplete ? Rcode.SERVFAIL : Rcode.NOERROR, entries, index.age());
+    }
+
+    private static Optional<Entry> srv(Name name, long ttl, Instance instance, String portName, Datacenter datacenter) {
+        ServiceInstance registered = instance.registered();
+        int port = portName.isEmpty()
+                ? registered.port()
+                : namedPort(registered, portName).orElseGet(registered::port);
+        int weight = (int) Math.max(1, Math.min(MAX_SRV_WEIGHT, Math.round(weightOf(instance))));
+        String host = instance.address()
+                .map(address -> HexFormat.of().formatHex(address.getAddress()) + "." + datacenter.addressDomain())
+                .orElse(registered.host());
+        return DnsRecords.parseName(host).map(target -> {
+            List<Record> addresses = new ArrayList<>();
+            datacenter
+                    .index()
+                    .addressesOf(instance)
+                    .forEach(address -> addresses.add(DnsRecords.address(target, ttl, address)));
+            return new Entry(new SRVRecord(name, DClass.IN, ttl, 1, weight, port, target), addresses);
+        });
+    }
+
+    private static List<String> describe(ServiceInstance instance) {
+        InstanceAttributes attributes = instance.attributes();
+        List<String> texts = new ArrayList<>(
+                List.of("id=" + instance.id(), "zone=" + attributes.zone(), "version=" + attributes.version()));
+        texts.removeIf(text -> text.endsWith("="));
+        attributes.tags().forEach(tag -> texts.add("tag=" + tag));
+        attributes.metadata().forEach((key, value) -> texts.add(key + "=" + value));
+        return texts;
+    }
+
+    /** It is about the copy itself, so it is given however old that is. */
+    private Answer explain(Name name, Optional<Selection> selection, Duration age) {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                age.equals(NEVER_FILLED)
+                        ? "the registry has never answered"
+                        : "the registry last answered " + age.toSeconds() + " s ago");
+        lines.add(selection
+                .map(found -> "instances: " + found.service().instances().size() + ", last changed in revision "
+                        + found.service().revision())
+                .orElse("no such service is known"));
+        selection.ifPresent(found -> found.service().instances().stream()
+                .sorted(Comparator.comparing(
+                        instance -> reasonToLeaveOut(instance, found).isEmpty()))
+                .limit(DnsOptions.MAX_ANSWERS)
+                .forEach(instance -> lines.add(instance.registered().id() + ": " + verdict(instance, found))));
+        return Answer.of(
+                lines.stream()
+                        .map(line -> Entry.of(DnsRecords.text(name, 0, List.of(line))))
+                        .toList(),
+                Duration.ZERO);
+    }
+
+    private String verdict(Instance instance, Selection selection) {
+        String reason = reasonToLeaveOut(instance, selection);
+        String health = instance.registered().attributes().metadata().get(InstanceAttributes.HEALTH);
+        return (reason.isEmpty() ? "included, " + instance.registered().status().text() : "left out, " + reason)
+                + (health == null ? "" : " (" + health + ")")
+                + (instance.isPreserved() ? "; the registry has lost it, together with many others" : "");
+    }
+
+    private Optional<Answer> lookUpNode(Name name, int type, String node, ServiceIndex index) {
+        return Optional.of(List.copyOf(index.onNode(node)))
+                .filter(instances -> !instances.isEmpty())
+                .map(instances -> addresses(name, type, options.ttl().toSeconds(), instances, index));
+    }
+
+    private Optional<Answer> lookUpAddress(Name name, int type, String label) {
+        return Optional.of(label)
+                .filter(HEX_ADDRESS.asMatchPredicate())
+                .flatMap(hex -> DnsRecords.toAddress(HexFormat.of().parseHex(hex)))
+                .map(address -> DnsRecords.fits(address, type)
+                        ? List.of(
+                                Entry.of(DnsRecords.address(name, options.ttl().toSeconds(), address)))
+                        : List.<Entry>of())
+                .map(entries -> Answer.of(entries, Duration.ZERO));
+    }
+
+    @Override
+    public Answer lookUpReverse(Name name) {
+        ServiceIndex index = local.index();
+        List<Entry> entries = DnsRecords.parseReverse(name).map(index::at).orElse(List.of()).stream()
+                .map(instance -> instance.node().isEmpty()
+                        ? instance.registered().service() + ".service."
+                        : instance.node() + ".node.")
+                .distinct()
+                .sorted()
+                .limit(options.answerLimit())
+                .flatMap(target -> DnsRecords.parseName(target + origin).stream())
+                .map(target ->
+                        Entry.of(new PTRRecord(name, DClass.IN, options.ttl().toSeconds(), target)))
+                .toList();
+        return Answer.of(entries, index.age());
+    }
+}

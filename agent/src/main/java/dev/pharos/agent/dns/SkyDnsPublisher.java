@@ -1,0 +1,160 @@
+package dev.pharos.agent.dns;
+
+import com.google.gson.JsonObject;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.recipes.election.Election;
+import dev.pharos.recipes.election.LeaderLatch;
+import dev.pharos.recipes.election.Leadership;
+import dev.pharos.recipes.session.Session;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.xbill.DNS.Name;
+
+/**
+ * Writes the instances that take calls as SkyDNS records, so that CoreDNS serves them. Thread-safe.
+ *
+ * <p>The agents that do this for one domain elect one of them. The records have no lease, so they stay while the next
+ * one takes over; a mark in their values tells them from those that others have written.
+ */
+public final class SkyDnsPublisher implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(SkyDnsPublisher.class.getName());
+    private static final Duration SESSION_TTL = Duration.ofSeconds(10);
+    private static final long CHECK_MILLIS = 200;
+    private static final String MARK = "\"publisher\":\"pharos-agent\"}";
+
+    /** CoreDNS takes 0 for five minutes. */
+    private static final int TTL_SECONDS = 5;
+
+    private final ServiceCatalog catalog;
+    private final PrefixCache records;
+    private final String prefix;
+    private final Session session;
+    private final LeaderLatch latch;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("skydns-publisher", true));
+
+    /** What the last complete round has worked from. Owned by the thread, like the field below. */
+    private List<Object> reconciled = List.of();
+
+    private String lastFailure = "";
+
+    /**
+     * Starts to publish.
+     *
+     * @param records a copy of all keys below {@code path}
+     */
+    public SkyDnsPublisher(Client client, ServiceCatalog catalog, PrefixCache records, String path, Name domain) {
+        this.catalog = catalog;
+        this.records = records;
+        this.prefix = SkyDnsZone.keyOf(path, domain) + "/";
+        this.session = Session.openRecovering(client, SESSION_TTL);
+        String election = path + ".publishers/" + domain.toString(true).toLowerCase(Locale.ROOT);
+        this.latch = LeaderLatch.of(Election.of(session, election), "pharos-agent");
+        latch.start();
+        Future<?> unused = thread.scheduleWithFixedDelay(this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void check() {
+        Optional<Leadership> leadership = latch.leadership();
+        if (leadership.isEmpty()
+                || !catalog.ready().isDone()
+                || !records.ready().isDone()) {
+            return;
+        }
+        Map<String, ServiceSnapshot> services = catalog.services();
+        try {
+            if (!reconciled.equals(List.of(services, records.snapshot().revision()))) {
+                PrefixSnapshot written = records.sync();
+                reconcile(wantedRecords(services), written, leadership.get());
+                reconciled = List.of(services, written.revision());
+                lastFailure = "";
+            }
+        } catch (RuntimeException failure) {
+            if (!lastFailure.equals(failure.toString())) {
+                lastFailure = failure.toString();
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "can''t publish the services under {0}, still trying: {1}",
+                        prefix,
+                        failure.getMessage());
+            }
+        }
+    }
+
+    private Map<String, String> wantedRecords(Map<String, ServiceSnapshot> services) {
+        Map<String, String> wanted = new HashMap<>();
+        services.forEach((service, snapshot) -> snapshot.available().forEach(instance -> {
+            JsonObject json = new JsonObject();
+            json.addProperty("host", instance.host());
+            json.addProperty("port", instance.port());
+            json.addProperty(
+                    "weight",
+                    Math.max(
+                            1,
+                            Math.min(
+                                    65_535,
+                                    Math.round(instance.weight()
+                                            * instance.status().weightFactor()))));
+            json.addProperty("ttl", TTL_SECONDS);
+            json.addProperty("publisher", "pharos-agent");
+            // The hash keeps ids apart that differ only in what a label can't have.
+            String id = toLabel(instance.id()) + "-"
+                    + Integer.toHexString(instance.id().hashCode());
+            wanted.put(prefix + toLabel(service) + "/" + id, json.toString());
+        }));
+        return wanted;
+    }
+
+    private static String toLabel(String text) {
+        String label = text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "-");
+        return label.substring(0, Math.min(label.length(), 54));
+    }
+
+    /** Adds before it removes, so that a service whose instances are replaced never has none. */
+    private void reconcile(Map<String, String> wanted, PrefixSnapshot written, Leadership leadership) {
+        wanted.forEach((key, value) -> {
+            if (written.get(key)
+                    .filter(pair -> pair.value().toUtf8().equals(value))
+                    .isEmpty()) {
+                commit(Txn.when(leadership.guard()).then(Put.of(key, value)));
+            }
+        });
+        for (KeyValue pair : written.withPrefix(prefix)) {
+            if (pair.value().toUtf8().endsWith(MARK)
+                    && !wanted.containsKey(pair.key().toUtf8())) {
+                commit(Txn.when(leadership.guard(), Compare.unchanged(pair)).then(Delete.key(pair.key())));
+            }
+        }
+    }
+
+    private void commit(Txn txn) {
+        if (!session.client().kv().commit(txn).succeeded()) {
+            throw new IllegalStateException("another program has changed a record, or has taken over");
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        latch.close();
+        session.close();
+    }
+}

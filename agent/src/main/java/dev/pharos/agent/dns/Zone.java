@@ -1,0 +1,44 @@
+package dev.pharos.agent.dns;
+
+import java.time.Duration;
+import java.util.List;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+
+/** The names below one domain. Implementations are thread-safe and don't block. */
+public interface Zone {
+    /** The age of a copy that has never been filled. */
+    Duration NEVER_FILLED = Duration.ofDays(365_000);
+
+    Name origin();
+
+    /** Answers a question for a name below the origin, or for the origin itself. */
+    Answer lookUp(Name name, int type);
+
+    /** Returns the names of an address that this zone knows, for a PTR question. */
+    Answer lookUpReverse(Name name);
+
+    /** A record of an answer, with those that save the client a second question. */
+    record Entry(Record record, List<Record> additional) {
+        static Entry of(Record record) {
+            return new Entry(record, List.of());
+        }
+    }
+
+    /**
+     * What a zone knows about a name.
+     *
+     * @param entries empty with {@code NOERROR} if the name exists, but has no records of the type
+     * @param age how old the data may be
+     */
+    record Answer(int rcode, List<Entry> entries, Duration age) {
+        static Answer of(List<Entry> entries, Duration age) {
+            return new Answer(Rcode.NOERROR, entries, age);
+        }
+
+        static Answer noSuchName(Duration age) {
+            return new Answer(Rcode.NXDOMAIN, List.of(), age);
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package dev.pharos.agent.registration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.model.ServiceInstance;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps one instance registered for each file in a folder. Thread-safe.
+ *
+ * <p>A file that becomes invalid keeps its last valid definition, and a folder that can't be read keeps all of them: a
+ * typing error must not take a service down.
+ */
+public final class DefinitionFolder implements AutoCloseable {
+    public static final int MAX_DEFINITION_BYTES = 64 * 1024;
+
+    private static final System.Logger LOG = System.getLogger(DefinitionFolder.class.getName());
+    private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
+    private static final Pattern LABEL = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
+    private static final int MAX_DEFINITIONS = 1000;
+
+    private final Path folder;
+    private final ServiceDefinition.Defaults defaults;
+    private final DiscoveryClient discovery;
+    private final Executor background;
+
+    /** By the names of their files. Guarded by {@code this}, like the fields below. */
+    private final Map<String, Definition> definitions = new TreeMap<>();
+
+    private String lastFailure = "";
+    private boolean isClosed;
+
+    /** @param error why the text isn't in use; empty if it is */
+    private record Definition(String text, String error, Optional<RegisteredProgram> program) {}
+
+    /**
+     * What has become of a file.
+     *
+     * @param state {@code invalid}, {@code checking}, or the state of its registration
+     * @param problem for people; empty if all is well
+     */
+    public record Status(String label, Optional<ServiceInstance> instance, String state, String problem) {}
+
+    /**
+     * Creates the folder's owner; {@link #scan} reads it.
+     *
+     * @param background deregisters instances, which blocks
+     */
+    public DefinitionFolder(
+            Path folder, ServiceDefinition.Defaults defaults, DiscoveryClient discovery, Executor background) {
+        this.folder = folder;
+        this.defaults = defaults;
+        this.discovery = discovery;
+        this.background = background;
+    }
+
+    /** Reads the files, and registers, changes and deregisters what differs. A missing folder is an empty one. */
+    public synchronized void scan() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            Set<String> names = fileNames();
+            for (String gone : definitions.keySet().stream()
+                    .filter(name -> !names.contains(name))
+                    .toList()) {
+                LOG.log(System.Logger.Level.INFO, "deregistering {0}, because the file is gone", folder.resolve(gone));
+                requireNonNull(definitions.remove(gone))
+                        .program()
+                        .ifPresent(program -> background.execute(program::deregister));
+            }
+            names.forEach(this::read);
+            lastFailure = "";
+        } catch (IOException | UncheckedIOException unreadable) {
+            if (!lastFailure.equals(unreadable.toString())) {
+                lastFailure = unreadable.toString();
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "can''t read {0}, so its services stay as they are: {1}",
+                        folder,
+                        lastFailure);
+            }
+        }
+    }
+
+    private Set<String> fileNames() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(FILE_NAME.asMatchPredicate())
+                    .collect(Collectors.toCollection(TreeSet::new));
+        } catch (NoSuchFileException missing) {
+            return Set.of();
+        }
+    }
+
+    private void read(String name) {
+        Definition before = definitions.getOrDefault(name, new Definition("", "", Optional.empty()));
+        String text = "";
+        try (InputStream in = Files.newInputStream(folder.resolve(name))) {
+            byte[] bytes = in.readNBytes(MAX_DEFINITION_BYTES + 1);
+            text = new String(bytes, UTF_8);
+            if (bytes.length > MAX_DEFINITION_BYTES) {
+                throw new IOException("the file is larger than " + MAX_DEFINITION_BYTES + " bytes");
+            }
+            if (!text.equals(before.text()) || !definitions.containsKey(name)) {
+                RegisteredProgram program =
+                        new RegisteredProgram(ServiceDefinition.parse(text, labelOf(name), defaults), discovery);
+                definitions.put(name, new Definition(text, "", Optional.of(program)));
+                // The new registration takes the key over first, so that consumers see no gap.
+                Future<?> unused = program.started()
+                        .thenRunAsync(() -> before.program().ifPresent(RegisteredProgram::deregister), background);
+                LOG.log(System.Logger.Level.INFO, "registering {0}", folder.resolve(name));
+            }
+        } catch (IOException | IllegalArgumentException invalid) {
+            String error = invalid instanceof IOException ? invalid.toString() : String.valueOf(invalid.getMessage());
+            definitions.put(name, new Definition(text, error, before.program()));
+            if (!error.equals(before.error())) {
+                String outcome =
+                        before.program().isPresent() ? "its last valid form stays in use" : "it isn't registered";
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} is invalid, so {1}: {2}",
+                        folder.resolve(name),
+                        outcome,
+                        error);
+            }
+        }
+    }
+
+    private static String labelOf(String fileName) {
+        return fileName.substring(0, fileName.lastIndexOf('.'));
+    }
+
+    /**
+     * Writes a definition durably, and starts to register it.
+     *
+     * @throws IllegalArgumentException if the label or the text is invalid, or the folder is full
+     */
+    public synchronized void put(String label, String text) throws IOException {
+        Path file = fileOf(label);
+        ServiceDefinition unused = ServiceDefinition.parse(text, label, defaults);
+        if (definitions.size() >= MAX_DEFINITIONS && !Files.exists(file)) {
+            throw new IllegalArgumentException("this agent has " + MAX_DEFINITIONS + " services already; delete some");
+        }
+        Path aside = folder.resolve(".new");
+        Files.writeString(aside, text);
+        sync(aside);
+        Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
+        sync(folder);
+        scan();
+    }
+
+    /**
+     * Deletes a definition that {@link #put} has written, and starts to deregister it. Returns whether there was one.
+     */
+    public synchronized boolean delete(String label) throws IOException {
+        boolean existed = Files.deleteIfExists(fileOf(label));
+        sync(folder);
+        scan();
+        return existed;
+    }
+
+    private Path fileOf(String label) {
+        if (!LABEL.matcher(label).matches()) {
+            throw new IllegalArgumentException(
+                    "the last part of the path must have up to 100 letters, digits, dots, hyphens and underscores");
+        }
+        return folder.resolve(label + ".yaml");
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+
+    public synchronized List<Status> statuses() {
+        List<Status> statuses = new ArrayList<>();
+        definitions.forEach((name, definition) -> statuses.add(definition
+                .program()
+                .map(program -> program.status(labelOf(name), definition.error()))
+                .orElseGet(() -> new Status(labelOf(name), Optional.empty(), "invalid", definition.error()))));
+        return statuses;
+    }
+
+    /**
+     * Stops the checks, but leaves the instances registered: their programs still run, and the agent may be back soon.
+     */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        definitions.values().forEach(definition -> definition.program().ifPresent(RegisteredProgram::stop));
+    }
+}

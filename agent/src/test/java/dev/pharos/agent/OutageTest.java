@@ -1,0 +1,82 @@
+package dev.pharos.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.server.embedded.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Type;
+
+/** The cluster goes away and comes back. */
+@Tag("long")
+@Timeout(240)
+class OutageTest {
+    private static final String NAME = "orders.service.pharos";
+
+    @Test
+    void answers_continue_say_that_they_are_stale_and_survive_a_restart(@TempDir Path folder) throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
+                Client client = Client.connect(cluster.endpoint())) {
+            client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{p:1}}");
+            NodeAgent first = agent.start(cluster.endpoint());
+            try (first) {
+                agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
+                assertThat(explanation(agent.ask(NAME, Type.A))).isEmpty();
+                cluster.member(0).stop();
+                Set<List<String>> answers = new HashSet<>();
+                TestAgent.await(() -> {
+                    answers.add(agent.lookUp(NAME, Type.A));
+                    assertThat(explanation(agent.ask(NAME, Type.A))).contains("STALE_ANSWER", "last answered");
+                });
+                assertThat(answers).containsExactly(List.of("10.0.0.1"));
+                assertThat(agent.lookUp("new.service.pharos", Type.A)).containsExactly("SERVFAIL");
+                assertThat(agent.call("GET", "/health", "").statusCode()).isEqualTo(503);
+            }
+            checkRestartsWithoutCluster(agent, cluster.endpoint());
+
+            NodeAgent last = agent.start(cluster.endpoint());
+            try (last) {
+                cluster.member(0).start();
+                TestAgent.await(() -> client.kv().put("discovery/orders/instances/b", "{host:'10.0.0.2',ports:{p:1}}"));
+                agent.awaitAnswer(NAME, Type.A, "10.0.0.1", "10.0.0.2");
+                TestAgent.await(
+                        () -> assertThat(explanation(agent.ask(NAME, Type.A))).isEmpty());
+            }
+        }
+    }
+
+    private static void checkRestartsWithoutCluster(TestAgent agent, String endpoint) throws IOException {
+        NodeAgent fromDisk = agent.start(endpoint);
+        try (fromDisk) {
+            agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
+            assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered");
+        }
+        NodeAgent strict = agent.start(endpoint, "--dns-max-stale=15s");
+        try (strict) {
+            TestAgent.await(
+                    () -> assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered"));
+            assertThat(agent.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
+        }
+        TestAgent fresh = TestAgent.in(agent.folder().resolve("fresh"));
+        NodeAgent withoutCopy = fresh.start(endpoint);
+        try (withoutCopy) {
+            assertThat(explanation(fresh.ask(NAME, Type.A))).contains("has not answered yet");
+            assertThat(fresh.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
+        }
+    }
+
+    private static String explanation(Message response) {
+        return response.getOPT().getOptions().stream().map(Object::toString).collect(Collectors.joining());
+    }
+}

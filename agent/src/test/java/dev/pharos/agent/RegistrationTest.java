@@ -1,0 +1,165 @@
+package dev.pharos.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.client.watch.Watcher;
+import dev.pharos.server.embedded.LocalCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.Type;
+
+/** Programs are registered through files and the API. A listening socket stands for each. */
+@Timeout(180)
+class RegistrationTest {
+    private static LocalCluster cluster;
+    private static Client client;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws InterruptedException {
+        cluster = LocalCluster.start(data);
+        client = Client.connect(cluster.endpoint());
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static ServerSocket program() throws IOException {
+        return new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+    }
+
+    /** Collects every value that a consumer could see; a deletion is an empty one. */
+    private static Watcher record(String service, List<String> values) {
+        return client.watch(
+                WatchOptions.prefix("discovery/" + service + "/"),
+                batch -> batch.events()
+                        .forEach(event -> values.add(event.keyValue().value().toUtf8())));
+    }
+
+    @Test
+    void a_file_is_followed_through_a_change_a_mistake_a_failure_and_its_removal() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        List<String> values = new CopyOnWriteArrayList<>();
+        ServerSocket program = program();
+        String definition =
+                "port: %d\nversion: 1.10\ntags: [%%s]\nchecks:\n  - {tcp: '127.0.0.1:%1$d', interval: 100ms}\n"
+                        .formatted(program.getLocalPort());
+        NodeAgent running = agent.start(cluster.endpoint());
+        Watcher watcher = record("legacy", values);
+        try (program;
+                running;
+                watcher) {
+            agent.define("legacy.yaml", definition.formatted("old"));
+            agent.awaitAnswer("old.legacy.service.pharos", Type.A, "127.0.0.1");
+            assertThat(agent.lookUp("box.node.pharos", Type.A)).containsExactly("127.0.0.1");
+            agent.define("legacy.yaml", definition.formatted("new"));
+            agent.awaitAnswer("new.legacy.service.pharos", Type.A, "127.0.0.1");
+
+            agent.define("legacy.yaml", "prot: 1");
+            TestAgent.await(
+                    () -> assertThat(agent.call("GET", "/v1/services", "").body())
+                            .contains("unknown field \\\"prot\\\"", "registered"));
+            assertThat(values).allMatch(value -> value.contains("\"status\":\"up\"") && value.contains("\"1.10\""));
+
+            program.close();
+            TestAgent.await(() -> assertThat(
+                            agent.lookUp("why.legacy.service.pharos", Type.TXT).toString())
+                    .contains("left out, failing (tcp"));
+            Files.delete(folder.resolve("services.d/legacy.yaml"));
+            TestAgent.await(() -> assertThat(values).last().isEqualTo(""));
+        }
+    }
+
+    @Test
+    void the_api_refuses_what_is_invalid_or_dangerous() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        Map<String, String> refusals = Map.of(
+                "{}",
+                "has no port",
+                "port: http",
+                "port of the definition must be a whole number",
+                "port: 70000",
+                "from 1 to 65535",
+                "{port: 1, ttl: 5}",
+                "a duration such as",
+                "{port: 1, name: a/b}",
+                "slash",
+                "{port: 1, checks: [{tcp: nowhere}]}",
+                "HOST:PORT",
+                "{port: 1, checks: [{http: 'ftp://x'}]}",
+                "ftp",
+                "{port: 1, checks: [{command: [touch, x]}]}",
+                "only allowed in the files",
+                "[".repeat(60_000),
+                "neither YAML nor JSON");
+        NodeAgent running = agent.start(cluster.endpoint());
+        try (running) {
+            for (Map.Entry<String, String> refusal : refusals.entrySet()) {
+                assertThat(agent.call("PUT", "/v1/services/bad", refusal.getKey())
+                                .body())
+                        .contains(refusal.getValue());
+            }
+            assertThat(agent.call("PUT", "/v1/services/..%2Fescape", "port: 1").statusCode())
+                    .isEqualTo(400);
+            assertThat(agent.call("PUT", "/v1/services/web", "port: 1", "Origin", "https://evil.example")
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(agent.call("DELETE", "/v1/services/web", "").statusCode())
+                    .isEqualTo(404);
+            assertThat(agent.call("GET", "/v1/services", "").body()).isEqualTo("[]\n");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void programs_stay_registered_and_up_through_a_kill_and_a_restart_of_the_agent() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        List<String> values = new CopyOnWriteArrayList<>();
+        Process process = agent.startProcess(cluster.endpoint());
+        Watcher watcher = record("steady", values);
+        try (watcher;
+                ServerSocket program = program()) {
+            agent.define("steady.json", "{\"id\": \"file\", \"port\": 1, \"checks\": [{\"command\": [\"true\"]}]}");
+            TestAgent.await(() -> assertThat(agent.call("PUT", "/v1/services/steady", "port: " + program.getLocalPort())
+                            .statusCode())
+                    .isEqualTo(202));
+            TestAgent.await(() -> assertThat(values).hasSize(2));
+            assertThat(agent.startProcess(cluster.endpoint()).waitFor()).isEqualTo(1);
+            assertThat(folder.resolve("log")).content().contains("another agent uses");
+
+            process.destroyForcibly().waitFor();
+            process = agent.startProcess(cluster.endpoint());
+            TestAgent.await(() -> assertThat(values).hasSize(4));
+            process.destroy();
+            process.waitFor();
+            process = agent.startProcess(cluster.endpoint());
+            TestAgent.await(() -> assertThat(values).hasSize(6));
+            assertThat(values).allMatch(value -> value.contains("\"status\":\"up\""));
+
+            assertThat(agent.call("DELETE", "/v1/services/steady", "").statusCode())
+                    .isEqualTo(202);
+            agent.awaitAnswer("steady.service.pharos", Type.SRV, "1 100 1 7f000001.addr.dc1.pharos.");
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+}
