@@ -41,20 +41,26 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.xbill.DNS.Name;
 
 /** A running agent. It starts without the cluster, and serves until it is closed. */
 final class NodeAgent implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
     private static final int DEREGISTERING_THREADS = 4;
+    private static final int CONFIRM_SECONDS = 5;
 
     private final AgentOptions options;
     private final DiscoveryKeys keys;
+    private final ScheduledExecutorService timer =
+            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
 
     /** Newest first. */
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -89,6 +95,7 @@ final class NodeAgent implements AutoCloseable {
     private void open() throws IOException {
         Optional<InetSocketAddress> dnsAddress = AgentOptions.parseAddress("--dns-addr", options.dnsAddress);
         Optional<InetSocketAddress> httpAddress = AgentOptions.parseAddress("--http-addr", options.httpAddress);
+        own(timer::shutdown);
         lockDataDir();
         Client client = own(options.connect(options.endpoints));
         ServiceCatalog catalog = openCatalog(client, options.datacenter);
@@ -121,10 +128,7 @@ final class NodeAgent implements AutoCloseable {
                 "--http-addr",
                 httpAddress,
                 address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, responder)));
-        ScheduledExecutorService scanner =
-                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("definitions", true));
-        own(scanner::shutdown);
-        Future<?> unused = scanner.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
+        Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
                 "ready: following {0}, and registering the services in {1} as {2}",
@@ -166,7 +170,22 @@ final class NodeAgent implements AutoCloseable {
                         "the registry of {0} has answered; services: {1}",
                         datacenter,
                         services.size()));
+        keepConfirmed(catalog::syncAsync);
         return catalog;
+    }
+
+    /**
+     * By itself, a copy may wait for half a minute before it confirms that it is current, which DNS counts as stale.
+     */
+    private void keepConfirmed(Supplier<CompletableFuture<?>> sync) {
+        AtomicBoolean isRunning = new AtomicBoolean();
+        Runnable confirm = () -> {
+            if (isRunning.compareAndSet(false, true)) {
+                Future<?> unused = sync.get().whenComplete((done, failure) -> isRunning.set(false));
+            }
+        };
+        Future<?> schedule = timer.scheduleWithFixedDelay(confirm, CONFIRM_SECONDS, CONFIRM_SECONDS, TimeUnit.SECONDS);
+        own(() -> schedule.cancel(false));
     }
 
     private List<Zone> serviceZones(ServiceIndex local) {
@@ -194,8 +213,13 @@ final class NodeAgent implements AutoCloseable {
         }
         String path = options.skyDnsPath.replaceFirst("/+$", "");
         PrefixCache records = own(PrefixCache.open(client, path + "/", options.dataDir.resolve("skydns.records")));
+        keepConfirmed(records::syncAsync);
         if (options.skyDnsPublished != null) {
-            own(new SkyDnsPublisher(client, catalog, records, path, options.skyDnsPublished));
+            own(new SkyDnsPublisher(
+                    client,
+                    catalog,
+                    records,
+                    new SkyDnsPublisher.Target(path, options.skyDnsPublished, options.folder)));
         }
         return domains.stream()
                 .<Zone>map(domain -> new SkyDnsZone(domain, path, records, options.dns()))

@@ -4,7 +4,8 @@
  *
  * <p><b>Where it stands.</b> On top. It knows the cluster only through the client, so it also works with etcd.
  *
- * <p><b>Thread.</b> The main thread starts and stops the agent. The thread {@code definitions} rereads the folders.
+ * <p><b>Thread.</b> The main thread starts and stops the agent. The threads {@code timer} reread the definitions and
+ * confirm the copies.
  *
  * <p><b>May use.</b> All other packages of the module, and picocli.
  */

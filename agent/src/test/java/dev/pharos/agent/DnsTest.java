@@ -98,8 +98,8 @@ class DnsTest {
         assertThat(dns.lookUp("0a000002.addr.dc1.pharos", Type.A)).containsExactly("10.0.0.2");
         assertThat(dns.lookUp("_orders._grpc.pharos", Type.SRV)).containsExactly("1 100 90 0a000001.addr.dc1.pharos.");
         assertThat(dns.lookUp("web-1.node.pharos", Type.A)).containsExactly("10.0.0.1");
-        assertThat(dns.lookUp("1.0.0.10.in-addr.arpa", Type.PTR)).containsExactly("web-1.node.pharos.");
-        assertThat(dns.lookUp("2.0.0.10.in-addr.arpa", Type.PTR)).containsExactly("orders.service.pharos.");
+        assertThat(dns.lookUp("1.0.0.10.in-addr.arpa", Type.PTR)).containsExactly("web-1.node.dc1.pharos.");
+        assertThat(dns.lookUp("2.0.0.10.in-addr.arpa", Type.PTR)).containsExactly("orders.service.dc1.pharos.");
     }
 
     @Test
@@ -122,6 +122,7 @@ class DnsTest {
                         "b: left out, no tag, zone or version eu-1a",
                         "d: left out, failing (disk full)",
                         "instances: 4");
+        assertThat(dns.lookUp("why.orders.service.pharos", Type.A)).containsExactly("NOERROR");
         assertThat(dns.lookUp("why.nothing.service.pharos", Type.TXT)).contains("\"no such service is known\"");
     }
 
@@ -190,7 +191,7 @@ class DnsTest {
                                     "{host:'fd00::%d:%d',ports:{p:1}}".formatted(high, low)))
                             .toArray(Put[]::new)));
         }
-        dns.awaitAnswer(ReverseMap.fromAddress("fd00::29:99").toString(), Type.PTR, "big.service.pharos.");
+        dns.awaitAnswer(ReverseMap.fromAddress("fd00::29:99").toString(), Type.PTR, "big.service.dc1.pharos.");
 
         for (int type : List.of(Type.AAAA, Type.SRV, Type.TXT)) {
             for (int size : List.of(512, 1232)) {
@@ -242,11 +243,14 @@ class DnsTest {
 
         assertThat(dns.lookUp("db.example.org", Type.SRV))
                 .containsExactly("10 100 5432 one.db.example.org.", "20 100 5433 two.db.example.org.");
+        assertThat(dns.ask("db.example.org", Type.A).getSection(Section.ANSWER))
+                .hasSize(2)
+                .allMatch(record -> record.getTTL() == 0);
         assertThat(dns.lookUp("two.*.example.org", Type.A)).containsExactly("10.1.0.2");
         assertThat(dns.lookUp("db.example.org", Type.TXT)).containsExactly("standby");
         assertThat(dns.lookUp("www.example.org", Type.A))
                 .containsExactly("10.0.0.1", "10.0.0.2", "orders.service.pharos.");
-        assertThat(dns.lookUp("loop.example.org", Type.A)).containsOnly("loop.example.org.");
+        assertThat(dns.lookUp("loop.example.org", Type.A)).containsExactly("SERVFAIL");
         assertThat(dns.lookUp("example.org", Type.MX)).containsExactly("10 mx.example.net.");
         assertThat(dns.lookUp("three.db.example.org", Type.A)).containsExactly("NXDOMAIN");
     }
@@ -254,11 +258,16 @@ class DnsTest {
     @Test
     void services_are_published_for_coredns_beside_the_records_of_others() {
         client.kv().put("/skydns/org/example/svc/mail/by-hand", "{host:'10.3.0.9'}");
+        client.kv()
+                .put(
+                        "/skydns/org/example/svc/mail/foreign",
+                        "{\"host\":\"10.3.0.9\",\"publisher\":\"discovery@example.org\"}");
         register("mail/instances/10.3.0.1:25", "{host:'10.3.0.1',ports:{smtp:25}}");
         dns.awaitAnswer("mail.svc.example.org", Type.A, "10.3.0.1", "10.3.0.9");
 
         register("mail/adjustments/10.3.0.1:25", "{status:'maintenance'}");
         dns.awaitAnswer("mail.svc.example.org", Type.A, "10.3.0.9");
+        assertThat(client.kv().get("/skydns/org/example/svc/mail/foreign")).isPresent();
     }
 
     @Test

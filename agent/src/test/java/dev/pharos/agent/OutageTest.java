@@ -6,6 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,15 @@ class OutageTest {
             NodeAgent first = agent.start(cluster.endpoint());
             try (first) {
                 agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
+                Instant end = Instant.now().plusSeconds(17);
+                Set<Integer> healths = new HashSet<>();
+                TestAgent.await(() -> {
+                    healths.add(agent.call("GET", "/health", "").statusCode());
+                    assertThat(Instant.now()).isAfter(end);
+                });
+                assertThat(healths)
+                        .as("the health of an idle agent, for longer than it takes to be stale")
+                        .containsExactly(200);
                 assertThat(explanation(agent.ask(NAME, Type.A))).isEmpty();
                 cluster.member(0).stop();
                 Set<List<String>> answers = new HashSet<>();

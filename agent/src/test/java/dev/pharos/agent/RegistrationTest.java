@@ -60,9 +60,8 @@ class RegistrationTest {
         TestAgent agent = TestAgent.in(folder);
         List<String> values = new CopyOnWriteArrayList<>();
         ServerSocket program = program();
-        String definition =
-                "port: %d\nversion: 1.10\ntags: [%%s]\nchecks:\n  - {tcp: '127.0.0.1:%1$d', interval: 100ms}\n"
-                        .formatted(program.getLocalPort());
+        String definition = "name: legacy\nport: %d\nversion: 1.10\ntags: [%%s]\n".formatted(program.getLocalPort())
+                + "checks: [{tcp: '127.0.0.1:%d', interval: 100ms}]".formatted(program.getLocalPort());
         NodeAgent running = agent.start(cluster.endpoint());
         Watcher watcher = record("legacy", values);
         try (program;
@@ -74,7 +73,10 @@ class RegistrationTest {
             agent.define("legacy.yaml", definition.formatted("new"));
             agent.awaitAnswer("new.legacy.service.pharos", Type.A, "127.0.0.1");
 
-            agent.define("legacy.yaml", "prot: 1");
+            Files.move(folder.resolve("services.d/legacy.yaml"), folder.resolve("services.d/renamed.yaml"));
+            TestAgent.await(() ->
+                    assertThat(agent.call("GET", "/v1/services", "").body()).contains("renamed"));
+            agent.define("renamed.yaml", "prot: 1");
             TestAgent.await(
                     () -> assertThat(agent.call("GET", "/v1/services", "").body())
                             .contains("unknown field \\\"prot\\\"", "registered"));
@@ -84,7 +86,7 @@ class RegistrationTest {
             TestAgent.await(() -> assertThat(
                             agent.lookUp("why.legacy.service.pharos", Type.TXT).toString())
                     .contains("left out, failing (tcp"));
-            Files.delete(folder.resolve("services.d/legacy.yaml"));
+            Files.delete(folder.resolve("services.d/renamed.yaml"));
             TestAgent.await(() -> assertThat(values).last().isEqualTo(""));
         }
     }

@@ -165,10 +165,15 @@ public final class DnsResponder {
             if (!(answer.entries().get(aliases - 1).record() instanceof CNAMERecord alias)) {
                 break;
             }
+            if (answer.entries().stream()
+                    .anyMatch(entry -> entry.record().getName().equals(alias.getTarget()))) {
+                return new Answer(Rcode.SERVFAIL, List.of(), answer.age());
+            }
             Answer next = zoneOf(alias.getTarget())
                     .map(zone -> zone.lookUp(alias.getTarget(), type))
                     .orElse(Answer.of(List.of(), Duration.ZERO));
-            answer = Answer.of(
+            answer = new Answer(
+                    next.rcode(),
                     Stream.concat(answer.entries().stream(), next.entries().stream())
                             .toList(),
                     Collections.max(List.of(answer.age(), next.age())));
@@ -201,7 +206,8 @@ public final class DnsResponder {
         }
         Response response = new Response(query, answer.rcode());
         response.entries = answer.entries();
-        if (answer.entries().isEmpty() && answer.rcode() != Rcode.SERVFAIL) {
+        if (answer.rcode() == Rcode.NXDOMAIN
+                || (answer.rcode() == Rcode.NOERROR && answer.entries().isEmpty())) {
             response.authority = zone.map(this::soa);
         }
         return isStale ? response.because(ExtendedErrorCodeOption.STALE_ANSWER, silence) : response;

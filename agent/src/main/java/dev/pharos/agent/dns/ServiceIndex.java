@@ -50,7 +50,7 @@ public final class ServiceIndex implements AutoCloseable {
     private final ExecutorService resolver =
             Executors.newFixedThreadPool(2, new DefaultThreadFactory("host-names", true));
 
-    /** Its size also limits the queue of the resolver, which has at most one task for each entry. */
+    /** The resolver's queue has at most one task for each host name of the registry. */
     private final AsyncLoadingCache<String, List<InetAddress>> hostNames = Caffeine.newBuilder()
             .maximumSize(MAX_HOST_NAMES)
             .refreshAfterWrite(HOST_NAME_REFRESH)

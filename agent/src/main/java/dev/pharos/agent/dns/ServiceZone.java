@@ -117,6 +117,9 @@ public final class ServiceZone implements Zone {
         if (type == Type.TXT && labels.size() > 1 && labels.get(0).equals("why")) {
             return Optional.of(explain(name, select(labels.subList(1, labels.size()), index), index.age()));
         }
+        if (labels.size() > 1 && labels.get(0).equals("why")) {
+            return Optional.of(Answer.of(List.of(), index.age()));
+        }
         return select(labels, index).flatMap(selection -> {
             List<Instance> chosen = new ArrayList<>();
             for (Instance instance : selection.service().instances()) {
@@ -228,21 +231,21 @@ public final class ServiceZone implements Zone {
         return Answer.of(entries, index.age());
     }
 
-    /** "No such record" would be cached, so it isn't said while a host name is unresolved. */
+    /** "No such record" would be cached, so it isn't said while all instances have unresolved host names. */
     private Answer addresses(Name name, int type, long ttl, Collection<Instance> instances, ServiceIndex index) {
         Set<InetAddress> seen = new HashSet<>();
         List<Entry> entries = new ArrayList<>();
-        boolean isComplete = true;
+        boolean hasAddress = false;
         for (Instance instance : instances) {
             List<InetAddress> addresses = index.addressesOf(instance);
-            isComplete &= !addresses.isEmpty();
+            hasAddress |= !addresses.isEmpty();
             for (InetAddress address : addresses) {
                 if (entries.size() < options.answerLimit() && DnsRecords.fits(address, type) && seen.add(address)) {
                     entries.add(Entry.of(DnsRecords.address(name, ttl, address)));
                 }
             }
         }
-        return new Answer(entries.isEmpty() && !isComplete ? Rcode.SERVFAIL : Rcode.NOERROR, entries, index.age());
+        return new Answer(hasAddress ? Rcode.NOERROR : Rcode.SERVFAIL, entries, index.age());
     }
 
     private static Optional<Entry> srv(Name name, long ttl, Instance instance, String portName, Datacenter datacenter) {
@@ -268,7 +271,7 @@ public final class ServiceZone implements Zone {
         InstanceAttributes attributes = instance.attributes();
         List<String> texts = new ArrayList<>(
                 List.of("id=" + instance.id(), "zone=" + attributes.zone(), "version=" + attributes.version()));
-        texts.removeIf(text -> text.endsWith("="));
+        texts.removeIf(Set.of("zone=", "version=")::contains);
         attributes.tags().forEach(tag -> texts.add("tag=" + tag));
         attributes.metadata().forEach((key, value) -> texts.add(key + "=" + value));
         return texts;
@@ -325,6 +328,7 @@ public final class ServiceZone implements Zone {
     @Override
     public Answer lookUpReverse(Name name) {
         ServiceIndex index = local.index();
+        Name localDomain = new Name(local.addressDomain(), 1);
         List<Entry> entries = DnsRecords.parseReverse(name).map(index::at).orElse(List.of()).stream()
                 .map(instance -> instance.node().isEmpty()
                         ? instance.registered().service() + ".service."
@@ -332,7 +336,7 @@ public final class ServiceZone implements Zone {
                 .distinct()
                 .sorted()
                 .limit(options.answerLimit())
-                .flatMap(target -> DnsRecords.parseName(target + origin).stream())
+                .flatMap(target -> DnsRecords.parseName(target + localDomain).stream())
                 .map(target ->
                         Entry.of(new PTRRecord(name, DClass.IN, options.ttl().toSeconds(), target)))
                 .toList();

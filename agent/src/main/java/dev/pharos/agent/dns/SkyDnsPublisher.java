@@ -1,6 +1,7 @@
 package dev.pharos.agent.dns;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
@@ -26,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /**
@@ -38,7 +40,6 @@ public final class SkyDnsPublisher implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SkyDnsPublisher.class.getName());
     private static final Duration SESSION_TTL = Duration.ofSeconds(10);
     private static final long CHECK_MILLIS = 200;
-    private static final String MARK = "\"publisher\":\"pharos-agent\"}";
 
     /** CoreDNS takes 0 for five minutes. */
     private static final int TTL_SECONDS = 5;
@@ -46,6 +47,10 @@ public final class SkyDnsPublisher implements AutoCloseable {
     private final ServiceCatalog catalog;
     private final PrefixCache records;
     private final String prefix;
+
+    /** Differs between domains and folders, so that no publisher deletes the records of another. */
+    private final String mark;
+
     private final Session session;
     private final LeaderLatch latch;
     private final ScheduledExecutorService thread =
@@ -57,16 +62,24 @@ public final class SkyDnsPublisher implements AutoCloseable {
     private String lastFailure = "";
 
     /**
+     * What is published where.
+     *
+     * @param folder the registry's folder that the services are from
+     */
+    public record Target(String path, Name domain, String folder) {}
+
+    /**
      * Starts to publish.
      *
-     * @param records a copy of all keys below {@code path}
+     * @param records a copy of all keys below the target's path
      */
-    public SkyDnsPublisher(Client client, ServiceCatalog catalog, PrefixCache records, String path, Name domain) {
+    public SkyDnsPublisher(Client client, ServiceCatalog catalog, PrefixCache records, Target target) {
         this.catalog = catalog;
         this.records = records;
-        this.prefix = SkyDnsZone.keyOf(path, domain) + "/";
+        this.prefix = SkyDnsZone.keyOf(target.path(), target.domain()) + "/";
+        this.mark = target.folder() + "@" + target.domain().toString(true).toLowerCase(Locale.ROOT);
         this.session = Session.openRecovering(client, SESSION_TTL);
-        String election = path + ".publishers/" + domain.toString(true).toLowerCase(Locale.ROOT);
+        String election = target.path() + ".publishers/" + mark;
         this.latch = LeaderLatch.of(Election.of(session, election), "pharos-agent");
         latch.start();
         Future<?> unused = thread.scheduleWithFixedDelay(this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -114,11 +127,14 @@ public final class SkyDnsPublisher implements AutoCloseable {
                                     Math.round(instance.weight()
                                             * instance.status().weightFactor()))));
             json.addProperty("ttl", TTL_SECONDS);
-            json.addProperty("publisher", "pharos-agent");
+            json.addProperty("publisher", mark);
             // The hash keeps ids apart that differ only in what a label can't have.
             String id = toLabel(instance.id()) + "-"
                     + Integer.toHexString(instance.id().hashCode());
-            wanted.put(prefix + toLabel(service) + "/" + id, json.toString());
+            List<String> labels = SkyDnsZone.reversed(Stream.of(service.split("\\.", -1))
+                    .map(SkyDnsPublisher::toLabel)
+                    .toList());
+            wanted.put(prefix + String.join("/", labels) + "/" + id, json.toString());
         }));
         return wanted;
     }
@@ -138,7 +154,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
             }
         });
         for (KeyValue pair : written.withPrefix(prefix)) {
-            if (pair.value().toUtf8().endsWith(MARK)
+            if (pair.value().toUtf8().endsWith("\"publisher\":" + new JsonPrimitive(mark) + "}")
                     && !wanted.containsKey(pair.key().toUtf8())) {
                 commit(Txn.when(leadership.guard(), Compare.unchanged(pair)).then(Delete.key(pair.key())));
             }

@@ -66,7 +66,7 @@ public final class SkyDnsZone implements Zone {
         return path + "/" + String.join("/", reversed(DnsRecords.labelsBefore(name, Name.root)));
     }
 
-    private static List<String> reversed(List<String> labels) {
+    static List<String> reversed(List<String> labels) {
         List<String> copy = new ArrayList<>(labels);
         Collections.reverse(copy);
         return copy;
@@ -94,7 +94,24 @@ public final class SkyDnsZone implements Zone {
                 .filter(entry -> entry.record().getType() != Type.CNAME)
                 .toList();
         // A name with an alias has nothing else, and only one alias.
-        return Answer.of(direct.isEmpty() ? entries.stream().limit(1).toList() : direct, age);
+        return Answer.of(direct.isEmpty() ? entries.stream().limit(1).toList() : withLowestTtl(direct), age);
+    }
+
+    /** The records of a name and a type must have one TTL (RFC 2181). */
+    private static List<Entry> withLowestTtl(List<Entry> entries) {
+        long ttl = entries.stream()
+                .mapToLong(entry -> entry.record().getTTL())
+                .min()
+                .orElseThrow();
+        return entries.stream()
+                .map(entry -> {
+                    Record record = entry.record();
+                    return new Entry(
+                            Record.newRecord(
+                                    record.getName(), record.getType(), DClass.IN, ttl, record.rdataToWireCanonical()),
+                            entry.additional());
+                })
+                .toList();
     }
 
     private List<KeyValue> find(String key) {

@@ -7,23 +7,21 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.model.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +45,9 @@ public final class DefinitionFolder implements AutoCloseable {
 
     /** By the names of their files. Guarded by {@code this}, like the fields below. */
     private final Map<String, Definition> definitions = new TreeMap<>();
+
+    /** The programs that no file has any more, during a scan; by the names of their instances. */
+    private final Map<String, RegisteredProgram> released = new HashMap<>();
 
     private String lastFailure = "";
     private boolean isClosed;
@@ -75,24 +76,27 @@ public final class DefinitionFolder implements AutoCloseable {
         this.background = background;
     }
 
-    /** Reads the files, and registers, changes and deregisters what differs. A missing folder is an empty one. */
+    /** Reads the files, and registers, changes and deregisters what differs.  */
     public synchronized void scan() {
         if (isClosed) {
             return;
         }
         try {
-            Set<String> names = fileNames();
+            SortedMap<String, Path> files = files();
+            // A renamed file finds its program among these.
             for (String gone : definitions.keySet().stream()
-                    .filter(name -> !names.contains(name))
+                    .filter(name -> !files.containsKey(name))
                     .toList()) {
-                LOG.log(System.Logger.Level.INFO, "deregistering {0}, because the file is gone", folder.resolve(gone));
-                requireNonNull(definitions.remove(gone))
-                        .program()
-                        .ifPresent(program -> background.execute(program::deregister));
+                requireNonNull(definitions.remove(gone)).program().ifPresent(this::release);
             }
-            names.forEach(this::read);
+            files.forEach(this::read);
+            released.forEach((name, program) -> {
+                LOG.log(System.Logger.Level.INFO, "deregistering {0}", name);
+                program.deregister(background);
+            });
+            released.clear();
             lastFailure = "";
-        } catch (IOException | UncheckedIOException unreadable) {
+        } catch (IOException | RuntimeException unreadable) {
             if (!lastFailure.equals(unreadable.toString())) {
                 lastFailure = unreadable.toString();
                 LOG.log(
@@ -104,33 +108,56 @@ public final class DefinitionFolder implements AutoCloseable {
         }
     }
 
-    private Set<String> fileNames() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(FILE_NAME.asMatchPredicate())
-                    .collect(Collectors.toCollection(TreeSet::new));
+    private SortedMap<String, Path> files() throws IOException {
+        SortedMap<String, Path> files = new TreeMap<>();
+        try (Stream<Path> all = Files.list(folder)) {
+            all.forEach(file -> files.put(String.valueOf(file.getFileName()), file));
         } catch (NoSuchFileException missing) {
-            return Set.of();
+            // A machine need not have the folder, but one that vanishes may only be in the middle of a replacement.
+            if (!definitions.isEmpty()) {
+                throw missing;
+            }
         }
+        files.keySet().removeIf(FILE_NAME.asMatchPredicate().negate());
+        return files;
     }
 
-    private void read(String name) {
+    private void release(RegisteredProgram program) {
+        released.put(program.instanceName(), program);
+    }
+
+    /** An instance keeps its registration through changes of its definition, so that consumers see no gap. */
+    private RegisteredProgram apply(String fileName, ServiceDefinition next, Optional<RegisteredProgram> before) {
+        String instance = next.instanceName();
+        definitions.forEach((other, definition) -> {
+            if (!other.equals(fileName)
+                    && definition.program().map(RegisteredProgram::instanceName).equals(Optional.of(instance))) {
+                throw new IllegalArgumentException(
+                        other + " defines " + instance + " already; give one of them another id");
+            }
+        });
+        before.ifPresent(this::release);
+        RegisteredProgram program =
+                Objects.requireNonNullElseGet(released.remove(instance), () -> new RegisteredProgram(next, discovery));
+        program.apply(next);
+        return program;
+    }
+
+    private void read(String name, Path file) {
         Definition before = definitions.getOrDefault(name, new Definition("", "", Optional.empty()));
         String text = "";
-        try (InputStream in = Files.newInputStream(folder.resolve(name))) {
+        try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_DEFINITION_BYTES + 1);
             text = new String(bytes, UTF_8);
             if (bytes.length > MAX_DEFINITION_BYTES) {
                 throw new IOException("the file is larger than " + MAX_DEFINITION_BYTES + " bytes");
             }
-            if (!text.equals(before.text()) || !definitions.containsKey(name)) {
-                RegisteredProgram program =
-                        new RegisteredProgram(ServiceDefinition.parse(text, labelOf(name), defaults), discovery);
-                definitions.put(name, new Definition(text, "", Optional.of(program)));
-                // The new registration takes the key over first, so that consumers see no gap.
-                Future<?> unused = program.started()
-                        .thenRunAsync(() -> before.program().ifPresent(RegisteredProgram::deregister), background);
-                LOG.log(System.Logger.Level.INFO, "registering {0}", folder.resolve(name));
+            if (!text.equals(before.text())
+                    || !before.error().isEmpty()
+                    || before.program().isEmpty()) {
+                ServiceDefinition next = ServiceDefinition.parse(text, labelOf(name), defaults);
+                definitions.put(name, new Definition(text, "", Optional.of(apply(name, next, before.program()))));
+                LOG.log(System.Logger.Level.INFO, "registering {0}", file);
             }
         } catch (IOException | IllegalArgumentException invalid) {
             String error = invalid instanceof IOException ? invalid.toString() : String.valueOf(invalid.getMessage());
@@ -138,12 +165,7 @@ public final class DefinitionFolder implements AutoCloseable {
             if (!error.equals(before.error())) {
                 String outcome =
                         before.program().isPresent() ? "its last valid form stays in use" : "it isn't registered";
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "{0} is invalid, so {1}: {2}",
-                        folder.resolve(name),
-                        outcome,
-                        error);
+                LOG.log(System.Logger.Level.WARNING, "{0} is invalid, so {1}: {2}", file, outcome, error);
             }
         }
     }

@@ -3,57 +3,101 @@ package dev.pharos.agent.registration;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
+import dev.pharos.discovery.health.HealthState;
 import dev.pharos.discovery.model.InstanceAttributes;
 import dev.pharos.discovery.model.InstanceStatus;
+import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationRequest;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registration of one definition, whose status follows its checks. Thread-safe.
+ * The registration of one instance, whose status follows its checks. Thread-safe.
  *
- * <p>It registers only after the first results, and takes over the key of an earlier registration. So neither a restart
- * of the agent nor a changed definition takes a healthy program out of service.
+ * <p>It takes over the key of an earlier run of the agent. New checks don't know yet that the program was healthy, so
+ * their first bad result only counts if it lasts. Therefore neither a restart of the agent nor a changed definition
+ * takes a healthy program out of service.
  */
 final class RegisteredProgram {
-    private final ServiceDefinition definition;
     private final DiscoveryClient discovery;
-    private final Optional<HealthMonitor> monitor;
-    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    /** Guarded by {@code this}, like the fields below. */
+    private ServiceDefinition definition;
+
+    private Optional<HealthMonitor> monitor = Optional.empty();
     private @Nullable Registration registration;
-    private boolean isStopped;
+
+    /** Increases whenever the checks are stopped, so that their late results are ignored. */
+    private int generation;
+
+    private boolean areChecksTrusted;
 
     RegisteredProgram(ServiceDefinition definition, DiscoveryClient discovery) {
         this.definition = definition;
         this.discovery = discovery;
-        this.monitor = Optional.of(definition.checks())
-                .filter(checks -> !checks.isEmpty())
-                .map(checks -> HealthMonitor.start(FlapDampingOptions.defaults(), checks));
-        monitor.ifPresentOrElse(checks -> checks.publishTo(this::publish), () -> publish(InstanceStatus.UP, ""));
     }
 
-    private synchronized void publish(InstanceStatus status, String reason) {
-        if (isStopped) {
+    synchronized String instanceName() {
+        return definition.instanceName();
+    }
+
+    /** Starts the checks of a definition with the same instance name. The TTL of a registration can't change. */
+    synchronized void apply(ServiceDefinition next) {
+        stop();
+        definition = next;
+        areChecksTrusted = false;
+        int current = generation;
+        if (next.checks().isEmpty()) {
+            publish(current, InstanceStatus.UP, "");
             return;
         }
-        InstanceAttributes defined = definition.request().attributes();
-        InstanceAttributes attributes =
-                status == InstanceStatus.UP ? defined : defined.with(InstanceAttributes.HEALTH, reason);
-        if (registration == null) {
-            registration =
-                    discovery.register(definition.request().withStatus(status).withAttributes(attributes));
-            Future<?> unused = registration.registered().whenComplete((revision, failure) -> started.complete(null));
-        } else if (registration.instance().status() != status) {
-            registration.update(instance -> instance.withStatus(status).withAttributes(attributes));
+        HealthMonitor started = HealthMonitor.start(FlapDampingOptions.defaults(), next.checks());
+        monitor = Optional.of(started);
+        started.publishTo((status, reason) -> publish(current, status, reason));
+        long patience = next.checks().stream()
+                .mapToLong(check -> check.interval().toMillis() * check.fall())
+                .max()
+                .orElseThrow();
+        CompletableFuture.delayedExecutor(
+                        Math.min(patience, next.request().options().ttl().toMillis() / 3), TimeUnit.MILLISECONDS)
+                .execute(() -> trustChecks(current, started));
+    }
+
+    private synchronized void trustChecks(int checksGeneration, HealthMonitor checks) {
+        if (checksGeneration == generation && !areChecksTrusted) {
+            areChecksTrusted = true;
+            HealthState state = checks.state();
+            publish(generation, state.health().status(), state.reason());
         }
     }
 
-    /** Completes when the instance has been written for the first time, or never will be. */
-    CompletableFuture<Void> started() {
-        return started;
+    private synchronized void publish(int checksGeneration, InstanceStatus status, String reason) {
+        if (checksGeneration != generation || (status != InstanceStatus.UP && !areChecksTrusted)) {
+            return;
+        }
+        areChecksTrusted = true;
+        RegistrationRequest request = definition.request();
+        InstanceAttributes attributes = status == InstanceStatus.UP
+                ? request.attributes()
+                : request.attributes().with(InstanceAttributes.HEALTH, reason);
+        if (registration == null) {
+            registration = discovery.register(request.withStatus(status).withAttributes(attributes));
+            return;
+        }
+        ServiceInstance next = registration
+                .instance()
+                .withAddress(request.host().orElseThrow(), request.ports())
+                .withWeight(request.weight())
+                .withStatus(status)
+                .withAttributes(attributes);
+        if (!next.equals(registration.instance())) {
+            registration.update(before -> next);
+        }
     }
 
     synchronized DefinitionFolder.Status status(String label, String error) {
@@ -68,15 +112,18 @@ final class RegisteredProgram {
     }
 
     /** Stops the checks. The instance stays registered until its lease expires. */
-    synchronized Optional<Registration> stop() {
-        isStopped = true;
+    synchronized void stop() {
+        generation++;
         monitor.ifPresent(HealthMonitor::close);
-        started.complete(null);
-        return Optional.ofNullable(registration);
     }
 
-    /** Drains and deregisters the instance, which takes some seconds. */
-    void deregister() {
-        stop().ifPresent(Registration::close);
+    /** Takes the instance out of service at once, and deregisters it in the background, which takes some seconds. */
+    synchronized void deregister(Executor background) {
+        stop();
+        Registration current = registration;
+        if (current != null) {
+            current.setStatus(InstanceStatus.DRAINING);
+            background.execute(current::close);
+        }
     }
 }

@@ -72,6 +72,13 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         return new ServiceDefinition(request, checks);
     }
 
+    /** Returns the service and the id, which together name the instance's key. */
+    String instanceName() {
+        String address = request.host().orElseThrow() + ":"
+                + request.ports().values().iterator().next();
+        return request.service() + "/" + request.id().orElse(address);
+    }
+
     /** Reads all scalars as texts, so that the version 1.10 stays what it is. */
     private static @Nullable Object load(String text) {
         try {
@@ -81,7 +88,8 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
                             .build())
                     .loadFromString(text);
         } catch (YamlEngineException | StackOverflowError malformed) {
-            throw new IllegalArgumentException("this is neither YAML nor JSON: " + malformed.getMessage(), malformed);
+            throw new IllegalArgumentException(
+                    "this is neither YAML nor JSON, or a field has no value: " + malformed.getMessage(), malformed);
         }
     }
 
@@ -166,8 +174,8 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         if (kind.equals("http")) {
             return HealthCheck.http(target);
         }
-        Matcher address = Pattern.compile("\\[?(.+?)]?:(\\d{1,5})").matcher(target);
-        if (!address.matches()) {
+        Matcher address = Pattern.compile("\\[?(\\S+?)]?:(\\d{1,5})").matcher(target);
+        if (!address.matches() || Integer.parseInt(address.group(2)) > 65_535) {
             throw new IllegalArgumentException(
                     kind + " of " + fields.place() + " must be HOST:PORT, not \"" + target + "\"");
         }
