@@ -2,6 +2,7 @@ package dev.pharos.agent.dns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.discovery.model.ServiceInstance;
 import io.netty.util.NetUtil;
 import java.io.ByteArrayOutputStream;
 import java.net.Inet4Address;
@@ -24,6 +25,7 @@ import org.xbill.DNS.Type;
 /** Converts between texts and the names and records of DNS. */
 public final class DnsRecords {
     private static final int MAX_STRING_BYTES = 255;
+    private static final int MAX_SRV_WEIGHT = 65_535;
 
     private DnsRecords() {}
 
@@ -78,6 +80,11 @@ public final class DnsRecords {
         return address instanceof Inet4Address
                 ? new ARecord(name, DClass.IN, ttl, address)
                 : new AAAARecord(name, DClass.IN, ttl, address);
+    }
+
+    /** Fits the weight into the 16 bits of an SRV record. Never 0, which clients would hardly ever choose. */
+    static int srvWeightOf(ServiceInstance instance) {
+        return (int) Math.max(1, Math.min(MAX_SRV_WEIGHT, Math.round(instance.effectiveWeight())));
     }
 
     /** Creates a TXT record. A text that is too long for one string continues in the next. */

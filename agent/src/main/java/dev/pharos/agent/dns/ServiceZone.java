@@ -7,7 +7,6 @@ import dev.pharos.agent.dns.ServiceIndex.Service;
 import dev.pharos.discovery.model.InstanceAttributes;
 import dev.pharos.discovery.model.InstanceStatus;
 import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.wire.proto.raftpb.Entry;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +46,6 @@ public final class ServiceZone implements Zone {
     private static final String SERVICE = "service";
     private static final Set<String> KINDS = Set.of(SERVICE, "node", "addr");
     private static final Pattern HEX_ADDRESS = Pattern.compile("\\p{XDigit}{8}|\\p{XDigit}{32}");
-    private static final int MAX_SRV_WEIGHT = 65_535;
 
     private final Name origin;
     private final DnsOptions options;
@@ -192,10 +190,6 @@ public final class ServiceZone implements Zone {
                 .findFirst();
     }
 
-    private static double weightOf(Instance instance) {
-        return instance.registered().weight() * instance.registered().status().weightFactor();
-    }
-
     /**
      * Orders instances at random, so that each comes first in proportion to its weight (Efraimidis and Spirakis): most
      * clients only use the first address.
@@ -203,7 +197,8 @@ public final class ServiceZone implements Zone {
     private List<Instance> shuffle(List<Instance> instances) {
         long[] order = new long[instances.size()];
         for (int i = 0; i < order.length; i++) {
-            float key = (float) (ThreadLocalRandom.current().nextExponential() / weightOf(instances.get(i)));
+            float key = (float) (ThreadLocalRandom.current().nextExponential()
+                    / instances.get(i).registered().effectiveWeight());
             order[i] = (long) Float.floatToIntBits(key) << Integer.SIZE | i;
         }
         Arrays.sort(order);
@@ -253,7 +248,7 @@ public final class ServiceZone implements Zone {
         int port = portName.isEmpty()
                 ? registered.port()
                 : namedPort(registered, portName).orElseGet(registered::port);
-        int weight = (int) Math.max(1, Math.min(MAX_SRV_WEIGHT, Math.round(weightOf(instance))));
+        int weight = DnsRecords.srvWeightOf(registered);
         String host = instance.address()
                 .map(address -> HexFormat.of().formatHex(address.getAddress()) + "." + datacenter.addressDomain())
                 .orElse(registered.host());

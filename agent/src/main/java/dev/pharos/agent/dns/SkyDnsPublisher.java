@@ -118,14 +118,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
             JsonObject json = new JsonObject();
             json.addProperty("host", instance.host());
             json.addProperty("port", instance.port());
-            json.addProperty(
-                    "weight",
-                    Math.max(
-                            1,
-                            Math.min(
-                                    65_535,
-                                    Math.round(instance.weight()
-                                            * instance.status().weightFactor()))));
+            json.addProperty("weight", DnsRecords.srvWeightOf(instance));
             json.addProperty("ttl", TTL_SECONDS);
             json.addProperty("publisher", mark);
             // The hash keeps ids apart that differ only in what a label can't have.

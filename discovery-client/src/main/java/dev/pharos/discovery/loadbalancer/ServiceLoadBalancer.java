@@ -105,11 +105,7 @@ public final class ServiceLoadBalancer {
 
     private WeightedInstance weighted(ServiceInstance instance, long nowMillis) {
         CallStats stats = callStats.computeIfAbsent(instance.id(), id -> new CallStats());
-        return new WeightedInstance(instance, fullShare(instance) * slowStartFactor(instance, nowMillis), stats);
-    }
-
-    private static double fullShare(ServiceInstance instance) {
-        return instance.weight() * instance.status().weightFactor();
+        return new WeightedInstance(instance, instance.effectiveWeight() * slowStartFactor(instance, nowMillis), stats);
     }
 
     private double slowStartFactor(ServiceInstance instance, long nowMillis) {
@@ -123,7 +119,7 @@ public final class ServiceLoadBalancer {
         for (WeightedInstance one : available) {
             if (one.stats().isEjected(nanos)) {
                 next = Math.min(next, one.stats().ejectedUntil());
-            } else if (one.share() < fullShare(one.instance())) {
+            } else if (one.share() < one.instance().effectiveWeight()) {
                 next = Math.min(next, nanos + SLOW_START_STEP_NANOS);
             }
         }

@@ -93,6 +93,11 @@ public record ServiceInstance(
         return weight > 0 && status.isAvailable() && !ports.isEmpty();
     }
 
+    /** Returns its weight, lowered by the factor of its status. */
+    public double effectiveWeight() {
+        return weight * status.weightFactor();
+    }
+
     /** Returns why it gets no calls, in a few words; empty if it is available. */
     public String unavailableReason() {
         if (isAvailable()) {

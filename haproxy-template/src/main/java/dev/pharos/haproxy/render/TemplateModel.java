@@ -104,7 +104,7 @@ final class TemplateModel {
 
     /** Returns the weight in HAProxy's range from 0 to 256; at least 1 for an available instance. */
     private int weight(ServiceInstance instance) {
-        double weight = instance.weight() * instance.status().weightFactor() * scale;
+        double weight = instance.effectiveWeight() * scale;
         return instance.isAvailable() ? Math.max(1, (int) Math.round(weight)) : 0;
     }
 }
