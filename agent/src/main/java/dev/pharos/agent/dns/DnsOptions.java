@@ -22,8 +22,4 @@ public record DnsOptions(
                     "the answer limit must be from 1 to " + MAX_ANSWERS + ", not " + answerLimit);
         }
     }
-
-    public static DnsOptions defaults() {
-        return new DnsOptions(Duration.ZERO, Duration.ofSeconds(5), Duration.ofHours(24), MAX_ANSWERS, false);
-    }
 }

@@ -112,11 +112,11 @@ public final class ServiceZone implements Zone {
 
     private Optional<Answer> lookUpService(Name name, int type, List<String> labels, Datacenter datacenter) {
         ServiceIndex index = datacenter.index();
-        if (type == Type.TXT && labels.size() > 1 && labels.get(0).equals("why")) {
-            return Optional.of(explain(name, select(labels.subList(1, labels.size()), index), index.age()));
-        }
         if (labels.size() > 1 && labels.get(0).equals("why")) {
-            return Optional.of(Answer.of(List.of(), index.age()));
+            return Optional.of(
+                    type == Type.TXT
+                            ? explain(name, select(labels.subList(1, labels.size()), index), index.age())
+                            : Answer.of(List.of(), index.age()));
         }
         return select(labels, index).flatMap(selection -> {
             List<Instance> chosen = new ArrayList<>();
