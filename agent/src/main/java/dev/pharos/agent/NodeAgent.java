@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsServer;
+import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
 import dev.pharos.agent.dns.ServiceZone;
 import dev.pharos.agent.dns.SkyDnsPublisher;
 import dev.pharos.agent.dns.SkyDnsZone;
-import dev.pharos.agent.dns.Zone;
 import dev.pharos.agent.http.AgentApi;
-import dev.pharos.agent.registration.DefinitionFolder;
 import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
+import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
@@ -100,7 +100,7 @@ final class NodeAgent implements AutoCloseable {
         Client client = own(options.connect(options.endpoints));
         ServiceCatalog catalog = openCatalog(client, options.datacenter);
         ServiceIndex index = own(new ServiceIndex(catalog));
-        List<Zone> zones = new ArrayList<>(serviceZones(index));
+        List<DnsZone> zones = new ArrayList<>(serviceZones(index));
         zones.addAll(openSkyDns(client, catalog));
         InetAddress ownAddress = dnsAddress
                 .map(InetSocketAddress::getAddress)
@@ -116,10 +116,10 @@ final class NodeAgent implements AutoCloseable {
         ExecutorService background =
                 Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
         own(background::shutdownNow);
-        DefinitionFolder files =
-                own(new DefinitionFolder(options.servicesDir, defaults(host, Commands.ALLOWED), discovery, background));
-        DefinitionFolder saved =
-                own(new DefinitionFolder(savedDir(), defaults(host, Commands.REFUSED), discovery, background));
+        ServiceDefinitionFolder files = own(new ServiceDefinitionFolder(
+                options.servicesDir, defaults(host, Commands.ALLOWED), discovery, background));
+        ServiceDefinitionFolder saved =
+                own(new ServiceDefinitionFolder(savedDir(), defaults(host, Commands.REFUSED), discovery, background));
         saved.scan();
 
         listen("DNS", "--dns-addr", dnsAddress, address -> new DnsServer(address, responder));
@@ -188,7 +188,7 @@ final class NodeAgent implements AutoCloseable {
         own(() -> schedule.cancel(false));
     }
 
-    private List<Zone> serviceZones(ServiceIndex local) {
+    private List<DnsZone> serviceZones(ServiceIndex local) {
         Map<String, ServiceIndex> indexes =
                 new LinkedHashMap<>(Map.of(options.datacenter.toLowerCase(Locale.ROOT), local));
         Objects.requireNonNullElse(options.remoteDatacenters, Map.<String, String>of())
@@ -202,11 +202,11 @@ final class NodeAgent implements AutoCloseable {
                             own(new ServiceIndex(openCatalog(own(options.connect(urls)), name))));
                 });
         return options.domains.stream()
-                .<Zone>map(domain -> new ServiceZone(domain, indexes, options.dns()))
+                .<DnsZone>map(domain -> new ServiceZone(domain, indexes, options.dns()))
                 .toList();
     }
 
-    private List<Zone> openSkyDns(Client client, ServiceCatalog catalog) {
+    private List<DnsZone> openSkyDns(Client client, ServiceCatalog catalog) {
         List<Name> domains = Objects.requireNonNullElse(options.skyDnsDomains, List.of());
         if (domains.isEmpty() && options.skyDnsPublished == null) {
             return List.of();
@@ -222,7 +222,7 @@ final class NodeAgent implements AutoCloseable {
                     new SkyDnsPublisher.Target(path, options.skyDnsPublished, options.folder)));
         }
         return domains.stream()
-                .<Zone>map(domain -> new SkyDnsZone(domain, path, records, options.dns()))
+                .<DnsZone>map(domain -> new SkyDnsZone(domain, path, records, options.dns()))
                 .toList();
     }
 

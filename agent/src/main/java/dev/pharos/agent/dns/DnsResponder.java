@@ -1,7 +1,7 @@
 package dev.pharos.agent.dns;
 
-import dev.pharos.agent.dns.Zone.Answer;
-import dev.pharos.agent.dns.Zone.Entry;
+import dev.pharos.agent.dns.DnsZone.Answer;
+import dev.pharos.agent.dns.DnsZone.Entry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class DnsResponder {
     /** A name that is a pointer, the fixed fields, and an IPv4 address. */
     private static final int MIN_RECORD_BYTES = 16;
 
-    private final List<Zone> zones;
+    private final List<DnsZone> zones;
     private final DnsOptions options;
     private final InetAddress ownAddress;
     private final Map<Integer, LongAdder> responses = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ public final class DnsResponder {
     }
 
     /** @param ownAddress the address of the zones' name server */
-    public DnsResponder(List<Zone> zones, DnsOptions options, InetAddress ownAddress) {
+    public DnsResponder(List<DnsZone> zones, DnsOptions options, InetAddress ownAddress) {
         this.zones = zones.stream()
                 .sorted(Comparator.comparing(zone -> -zone.origin().labels()))
                 .toList();
@@ -114,7 +114,7 @@ public final class DnsResponder {
         if (question.getDClass() != DClass.IN || question.getType() == Type.AXFR || question.getType() == Type.IXFR) {
             return new Response(query, Rcode.REFUSED);
         }
-        Optional<Zone> zone = zoneOf(question.getName());
+        Optional<DnsZone> zone = zoneOf(question.getName());
         if (zone.isPresent()) {
             return toResponse(query, lookUp(zone.get(), question.getName(), question.getType()), zone);
         }
@@ -127,8 +127,8 @@ public final class DnsResponder {
                 .orElseGet(() -> new Response(query, Rcode.REFUSED));
     }
 
-    private Optional<Zone> zoneOf(Name name) {
-        for (Zone zone : zones) {
+    private Optional<DnsZone> zoneOf(Name name) {
+        for (DnsZone zone : zones) {
             if (name.subdomain(zone.origin())) {
                 return Optional.of(zone);
             }
@@ -136,7 +136,7 @@ public final class DnsResponder {
         return Optional.empty();
     }
 
-    private Answer lookUp(Zone zone, Name name, int type) {
+    private Answer lookUp(DnsZone zone, Name name, int type) {
         if (name.equals(zone.origin()) && (type == Type.SOA || type == Type.NS)) {
             Name server = nameServerOf(zone);
             Entry entry = type == Type.SOA
@@ -181,11 +181,11 @@ public final class DnsResponder {
         return answer;
     }
 
-    private static Name nameServerOf(Zone zone) {
+    private static Name nameServerOf(DnsZone zone) {
         return DnsRecords.parseName("ns." + zone.origin()).orElse(zone.origin());
     }
 
-    private Record soa(Zone zone) {
+    private Record soa(DnsZone zone) {
         long ttl = options.negativeTtl().toSeconds();
         Name mailbox = DnsRecords.parseName("hostmaster." + zone.origin()).orElse(zone.origin());
         long serial = Instant.now().getEpochSecond() & 0xffff_ffffL;
@@ -194,9 +194,9 @@ public final class DnsResponder {
     }
 
     /** An old copy still answers, and says so (RFC 8914). It never claims that a name doesn't exist. */
-    private Response toResponse(Message query, Answer answer, Optional<Zone> zone) {
+    private Response toResponse(Message query, Answer answer, Optional<DnsZone> zone) {
         boolean isStale = answer.age().compareTo(STALE_AFTER) > 0;
-        if (answer.age().equals(Zone.NEVER_FILLED)) {
+        if (answer.age().equals(DnsZone.NEVER_FILLED)) {
             return new Response(query, Rcode.SERVFAIL)
                     .because(ExtendedErrorCodeOption.NOT_READY, "the registry has not answered yet");
         }

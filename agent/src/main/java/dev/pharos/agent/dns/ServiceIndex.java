@@ -175,7 +175,7 @@ public final class ServiceIndex implements AutoCloseable {
 
     /** Returns how old the services may be. */
     public Duration age() {
-        return isFilled ? catalog.age() : Zone.NEVER_FILLED;
+        return isFilled ? catalog.age() : DnsZone.NEVER_FILLED;
     }
 
     Optional<Service> find(String label) {

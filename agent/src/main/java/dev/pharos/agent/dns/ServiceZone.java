@@ -42,7 +42,7 @@ import org.xbill.DNS.Type;
  *   HEX.addr                        an address; the target of SRV records
  * </pre>
  */
-public final class ServiceZone implements Zone {
+public final class ServiceZone implements DnsZone {
     private static final String SERVICE = "service";
     private static final Set<String> KINDS = Set.of(SERVICE, "node", "addr");
     private static final Pattern HEX_ADDRESS = Pattern.compile("\\p{XDigit}{8}|\\p{XDigit}{32}");

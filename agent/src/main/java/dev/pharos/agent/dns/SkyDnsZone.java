@@ -30,7 +30,7 @@ import org.xbill.DNS.Type;
  * The records that SkyDNS and CoreDNS' plugin {@code etcd} read: JSON under the reversed labels of their names, such as
  * {@code /skydns/org/example/db/1}. A name has the records of all keys below its own, or else that of its own key.
  */
-public final class SkyDnsZone implements Zone {
+public final class SkyDnsZone implements DnsZone {
     private static final Set<String> WILDCARDS = Set.of("*", "any");
     private static final int DEFAULT_PRIORITY = 10;
     private static final int DEFAULT_WEIGHT = 100;

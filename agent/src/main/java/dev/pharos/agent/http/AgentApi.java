@@ -8,9 +8,9 @@ import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pharos.agent.dns.DnsResponder;
+import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
-import dev.pharos.agent.dns.Zone;
-import dev.pharos.agent.registration.DefinitionFolder;
+import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.discovery.model.InstanceAttributes;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -51,7 +51,8 @@ public final class AgentApi implements AutoCloseable {
      * @param saved the definitions that it has been given
      * @param index the services of this agent's own datacenter
      */
-    public record Sources(DefinitionFolder files, DefinitionFolder saved, ServiceIndex index, DnsResponder dns) {}
+    public record Sources(
+            ServiceDefinitionFolder files, ServiceDefinitionFolder saved, ServiceIndex index, DnsResponder dns) {}
 
     private record Reply(int status, String contentType, String body) {
         static Reply text(int status, String line) {
@@ -119,9 +120,9 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private Reply put(String label, InputStream body) throws IOException {
-        byte[] definition = body.readNBytes(DefinitionFolder.MAX_DEFINITION_BYTES + 1);
-        if (definition.length > DefinitionFolder.MAX_DEFINITION_BYTES) {
-            return Reply.text(413, "a definition may have " + DefinitionFolder.MAX_DEFINITION_BYTES + " bytes");
+        byte[] definition = body.readNBytes(ServiceDefinitionFolder.MAX_DEFINITION_BYTES + 1);
+        if (definition.length > ServiceDefinitionFolder.MAX_DEFINITION_BYTES) {
+            return Reply.text(413, "a definition may have " + ServiceDefinitionFolder.MAX_DEFINITION_BYTES + " bytes");
         }
         sources.saved().put(label, new String(definition, UTF_8));
         return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
@@ -141,7 +142,7 @@ public final class AgentApi implements AutoCloseable {
                                 .toJson(services) + "\n");
     }
 
-    private static JsonObject toJson(DefinitionFolder.Status status, String source) {
+    private static JsonObject toJson(ServiceDefinitionFolder.Status status, String source) {
         JsonObject json = new JsonObject();
         json.addProperty("definition", status.label());
         json.addProperty("source", source);
@@ -158,7 +159,7 @@ public final class AgentApi implements AutoCloseable {
 
     private Reply health() {
         Duration age = sources.index().age();
-        if (age.equals(Zone.NEVER_FILLED)) {
+        if (age.equals(DnsZone.NEVER_FILLED)) {
             return Reply.text(503, "the registry has not answered yet");
         }
         return age.compareTo(DnsResponder.STALE_AFTER) > 0
@@ -171,7 +172,7 @@ public final class AgentApi implements AutoCloseable {
         List<String> lines = new ArrayList<>(List.of(
                 "# TYPE pharos_agent_registry_age_seconds gauge",
                 "pharos_agent_registry_age_seconds "
-                        + (age.equals(Zone.NEVER_FILLED) ? "+Inf" : Long.toString(age.toSeconds())),
+                        + (age.equals(DnsZone.NEVER_FILLED) ? "+Inf" : Long.toString(age.toSeconds())),
                 "# TYPE pharos_agent_dns_responses_total counter"));
         sources.dns()
                 .responseCounts()

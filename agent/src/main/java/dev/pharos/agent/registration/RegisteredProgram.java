@@ -100,11 +100,11 @@ final class RegisteredProgram {
         }
     }
 
-    synchronized DefinitionFolder.Status status(String label, String error) {
+    synchronized ServiceDefinitionFolder.Status status(String label, String error) {
         Registration current = registration;
         return current == null
-                ? new DefinitionFolder.Status(label, Optional.empty(), "checking", error)
-                : new DefinitionFolder.Status(
+                ? new ServiceDefinitionFolder.Status(label, Optional.empty(), "checking", error)
+                : new ServiceDefinitionFolder.Status(
                         label,
                         Optional.of(current.instance()),
                         current.state().name().toLowerCase(Locale.ROOT),

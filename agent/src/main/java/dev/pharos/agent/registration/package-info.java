@@ -1,6 +1,7 @@
 /**
  * <b>What lives here.</b> Registration for programs that can't register themselves:
- * {@link dev.pharos.agent.registration.DefinitionFolder} keeps the services of a folder's files checked and registered.
+ * {@link dev.pharos.agent.registration.ServiceDefinitionFolder} keeps the services of a folder's files checked and
+ * registered.
  *
  * <p><b>Where it stands.</b> Above the discovery client. The HTTP API only writes files into one of these folders.
  *

@@ -7,7 +7,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 
 /** The names below one domain. Implementations are thread-safe and don't block. */
-public interface Zone {
+public interface DnsZone {
     /** The age of a copy that has never been filled. */
     Duration NEVER_FILLED = Duration.ofDays(365_000);
 

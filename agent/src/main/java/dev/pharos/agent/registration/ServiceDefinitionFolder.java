@@ -30,10 +30,10 @@ import java.util.stream.Stream;
  * <p>A file that becomes invalid keeps its last valid definition, and a folder that can't be read keeps all of them: a
  * typing error must not take a service down.
  */
-public final class DefinitionFolder implements AutoCloseable {
+public final class ServiceDefinitionFolder implements AutoCloseable {
     public static final int MAX_DEFINITION_BYTES = 64 * 1024;
 
-    private static final System.Logger LOG = System.getLogger(DefinitionFolder.class.getName());
+    private static final System.Logger LOG = System.getLogger(ServiceDefinitionFolder.class.getName());
     private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
     private static final Pattern LABEL = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
     private static final int MAX_DEFINITIONS = 1000;
@@ -68,7 +68,7 @@ public final class DefinitionFolder implements AutoCloseable {
      *
      * @param background deregisters instances, which blocks
      */
-    public DefinitionFolder(
+    public ServiceDefinitionFolder(
             Path folder, ServiceDefinition.Defaults defaults, DiscoveryClient discovery, Executor background) {
         this.folder = folder;
         this.defaults = defaults;
