@@ -10,7 +10,7 @@ import dev.pharos.server.console.cluster.ClusterMonitor;
 import dev.pharos.server.console.cluster.DeletionLog;
 import dev.pharos.server.console.cluster.MemberReporter;
 import dev.pharos.server.console.page.LeaseExpiries;
-import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.console.page.PageRenderer;
 import dev.pharos.server.endpoint.GrpcServiceSet;
 import dev.pharos.server.endpoint.ServiceContext;
 import dev.pharos.server.leadership.LeaderLossDetector;
@@ -113,7 +113,7 @@ record ClientApiFactory(
                 new ClusterMonitor(member, reporter, peers, context.reachability(), dataDir.timeline());
         return new WebConsole(new WebConsole.Context(
                 options(),
-                new Pages.Sources(member, monitor, deletions, new LeaseExpiries(member, services.leases())),
+                new PageRenderer.Sources(member, monitor, deletions, new LeaseExpiries(member, services.leases())),
                 context.authenticator(),
                 auditLog,
                 context.componentOptions().memory().consoleResponseBytes()));

@@ -11,7 +11,7 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.auth.Authenticator;
-import dev.pharos.server.console.page.JsonFields;
+import dev.pharos.server.console.page.JsonObjectBuilder;
 import dev.pharos.server.console.page.PageException;
 import dev.pharos.server.http.exchange.BodyAggregator;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
@@ -209,7 +209,7 @@ final class ConsoleSessions {
         Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
         return CompleteHttpResponse.json(
                         200,
-                        new JsonFields()
+                        new JsonObjectBuilder()
                                 .with("csrfToken", base64.encodeToString(csrfToken))
                                 .toString())
                 .with("Set-Cookie", cookieName + "=" + base64.encodeToString(xor(plain, csrfToken)) + attributes);

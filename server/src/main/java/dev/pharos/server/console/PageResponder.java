@@ -5,7 +5,7 @@ import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.console.page.PageException;
-import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.console.page.PageRenderer;
 import dev.pharos.server.console.page.Viewer;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
@@ -38,7 +38,7 @@ final class PageResponder implements AutoCloseable {
     private static final int REQUEST_OVERHEAD_BYTES = 2048;
 
     private final MemberContext member;
-    private final Pages pages;
+    private final PageRenderer pages;
     private final PageStreams streams;
     private final Optional<AuditLog> auditLog;
     private final RenderQueue pageQueue = new RenderQueue("console-read", 2);
@@ -51,7 +51,7 @@ final class PageResponder implements AutoCloseable {
         void send(Caller caller, Viewer viewer) throws InterruptedException;
     }
 
-    PageResponder(WebConsole.Context context, Pages pages, PageStreams streams, ResponseSender pageSender) {
+    PageResponder(WebConsole.Context context, PageRenderer pages, PageStreams streams, ResponseSender pageSender) {
         this.member = context.sources().member();
         this.pages = pages;
         this.streams = streams;
@@ -68,7 +68,7 @@ final class PageResponder implements AutoCloseable {
         if (page.equals("search")
                 || !exchange.head().header("Accept").orElse("").contains(PageStreams.CONTENT_TYPE)) {
             serve(exchange, identified, pageQueue, (caller, viewer) -> {
-                Pages.Rendered rendered = pages.render(page, parameters, viewer);
+                PageRenderer.Rendered rendered = pages.render(page, parameters, viewer);
                 pageSender.sendJson(
                         exchange,
                         viewer.user(),
@@ -120,7 +120,7 @@ final class PageResponder implements AutoCloseable {
         Map<String, String> parameters = new TreeMap<>();
         query.parameters().forEach((name, values) -> parameters.put(name, String.join(",", values)));
         parameters.values().removeIf(String::isEmpty);
-        parameters.keySet().retainAll(Pages.PARAMETERS);
+        parameters.keySet().retainAll(PageRenderer.PARAMETERS);
         return parameters;
     }
 

@@ -7,9 +7,9 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.server.console.page.JsonFields;
+import dev.pharos.server.console.page.JsonObjectBuilder;
 import dev.pharos.server.console.page.PageException;
-import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.console.page.PageRenderer;
 import dev.pharos.server.console.page.Viewer;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
@@ -48,7 +48,7 @@ final class PageStreams implements AutoCloseable {
     private static final int MAX_STREAMS = 4000;
     private static final long MAX_FIRST_UPDATE_BYTES = 1 << 20;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
-    private static final ByteString PING = event("ping", new JsonFields());
+    private static final ByteString PING = event("ping", new JsonObjectBuilder());
     private static final long TICK_MILLIS = 100;
     private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -62,7 +62,7 @@ final class PageStreams implements AutoCloseable {
     private static final long MAX_CPU_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final MemberContext member;
-    private final Pages pages;
+    private final PageRenderer pages;
     private final ResponseSender sender;
     private final boolean allowsChanges;
     private final Semaphore freeStreams = new Semaphore(MAX_STREAMS);
@@ -95,7 +95,7 @@ final class PageStreams implements AutoCloseable {
     /** The two events of a message. */
     private record Update(ByteString status, ByteString page, long pageHash) {}
 
-    PageStreams(MemberContext member, Pages pages, ResponseSender sender, boolean allowsChanges) {
+    PageStreams(MemberContext member, PageRenderer pages, ResponseSender sender, boolean allowsChanges) {
         this.member = member;
         this.pages = pages;
         this.sender = sender;
@@ -107,9 +107,9 @@ final class PageStreams implements AutoCloseable {
     }
 
     private Update render(Subject subject, Viewer viewer) throws InterruptedException {
-        JsonFields page =
+        JsonObjectBuilder page =
                 pages.render(subject.page(), subject.parameters(), viewer).data();
-        JsonFields status = pages.status()
+        JsonObjectBuilder status = pages.status()
                 .with("user", viewer.user())
                 .with("isRoot", viewer.isRoot())
                 .with("allowsChanges", allowsChanges)
@@ -123,7 +123,7 @@ final class PageStreams implements AutoCloseable {
                 checksum.getValue() << Integer.SIZE | Integer.toUnsignedLong(pageEvent.hashCode()));
     }
 
-    private static ByteString event(String name, JsonFields data) {
+    private static ByteString event(String name, JsonObjectBuilder data) {
         return ByteString.copyFromUtf8("event: " + name + "\ndata: " + data + "\n\n");
     }
 

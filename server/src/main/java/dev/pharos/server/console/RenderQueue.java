@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class RenderQueue implements AutoCloseable {
     private static final long MAX_WAITING_BYTES = 8L << 20;
 
-    private final SharedBudget waiting = new SharedBudget(MAX_WAITING_BYTES);
+    private final PerUserMemoryBudget waiting = new PerUserMemoryBudget(MAX_WAITING_BYTES);
     private final ThreadPoolExecutor threads;
 
     /** The last task of each user. Only its first one is in the threads' queue. */

@@ -2,7 +2,7 @@ package dev.pharos.server.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.server.console.page.JsonFields;
+import dev.pharos.server.console.page.JsonObjectBuilder;
 import dev.pharos.server.console.page.PageException;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.HttpServerExchange;
@@ -18,14 +18,14 @@ import java.util.concurrent.Future;
 final class ResponseSender {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-    private final SharedBudget budget;
+    private final PerUserMemoryBudget budget;
 
     ResponseSender(long budgetBytes) {
-        this.budget = new SharedBudget(budgetBytes);
+        this.budget = new PerUserMemoryBudget(budgetBytes);
     }
 
     static CompleteHttpResponse error(PageException failure) {
-        String body = new JsonFields().with("error", String.valueOf(failure.getMessage())) + "\n";
+        String body = new JsonObjectBuilder().with("error", String.valueOf(failure.getMessage())) + "\n";
         CompleteHttpResponse response = CompleteHttpResponse.json(failure.status(), body);
         return failure.status() == 401 ? response.with("WWW-Authenticate", "Bearer") : response;
     }

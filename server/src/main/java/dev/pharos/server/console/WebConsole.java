@@ -2,7 +2,7 @@ package dev.pharos.server.console;
 
 import dev.pharos.server.auth.Authenticator;
 import dev.pharos.server.config.ServerOptions;
-import dev.pharos.server.console.page.Pages;
+import dev.pharos.server.console.page.PageRenderer;
 import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.logging.AuditLog;
@@ -23,7 +23,7 @@ public final class WebConsole implements AutoCloseable {
      */
     public record Context(
             ServerOptions options,
-            Pages.Sources sources,
+            PageRenderer.Sources sources,
             Authenticator authenticator,
             Optional<AuditLog> auditLog,
             long responseBytes) {}
@@ -31,7 +31,7 @@ public final class WebConsole implements AutoCloseable {
     /** Creates the console. It has no threads until it is started or used. */
     public WebConsole(Context context) {
         this.context = context;
-        Pages pages = new Pages(context.sources());
+        PageRenderer pages = new PageRenderer(context.sources());
         ResponseSender sender = new ResponseSender(context.responseBytes());
         this.streams = new PageStreams(
                 context.sources().member(),

@@ -29,13 +29,13 @@ final class AccessPage {
         this.roleNames = new LinkedHashSet<>(auth.roleNames());
     }
 
-    static JsonFields render(PageRequest request) {
+    static JsonObjectBuilder render(PageRequest request) {
         return request.cluster()
                 .map(cluster -> new AccessPage(request, cluster.auth()).render())
-                .orElseGet(() -> new JsonFields().with("isKnown", false));
+                .orElseGet(() -> new JsonObjectBuilder().with("isKnown", false));
     }
 
-    private JsonFields render() {
+    private JsonObjectBuilder render() {
         Viewer viewer = request.viewer();
         Optional<User> self = findUser(viewer.user());
         List<String> users = matching(
@@ -48,9 +48,9 @@ final class AccessPage {
                         : roleNames.stream()
                                 .filter(self.orElse(User.getDefaultInstance()).getRolesList()::contains)
                                 .toList());
-        List<JsonFields> shownUsers = describeAll(users, this::describeUser);
-        List<JsonFields> shownRoles = describeAll(roles, this::describeRole);
-        return new JsonFields()
+        List<JsonObjectBuilder> shownUsers = describeAll(users, this::describeUser);
+        List<JsonObjectBuilder> shownRoles = describeAll(roles, this::describeRole);
+        return new JsonObjectBuilder()
                 .with("isKnown", true)
                 .with("isEnabled", auth.isEnabled())
                 .with("users", shownUsers)
@@ -73,26 +73,26 @@ final class AccessPage {
                 .toList();
     }
 
-    private List<JsonFields> describeAll(List<String> names, Function<String, JsonFields> describe) {
-        List<JsonFields> described = new ArrayList<>();
+    private List<JsonObjectBuilder> describeAll(List<String> names, Function<String, JsonObjectBuilder> describe) {
+        List<JsonObjectBuilder> described = new ArrayList<>();
         for (int i = 0; i < Math.min(names.size(), MAX_ENTRIES) && !request.isFull(); i++) {
             described.add(describe.apply(names.get(i)).with("name", request.counted(names.get(i))));
         }
         return described;
     }
 
-    private JsonFields describeUser(String name) {
+    private JsonObjectBuilder describeUser(String name) {
         User user = auth.user(name);
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with(
                         "roles",
                         user.getRolesList().stream().map(request::counted).toList())
                 .with("hasPassword", !user.getOptions().getNoPassword());
     }
 
-    private JsonFields describeRole(String name) {
+    private JsonObjectBuilder describeRole(String name) {
         Role role = auth.role(name);
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("permissionCount", role.getKeyPermissionCount())
                 .with(
                         "permissions",
@@ -103,10 +103,10 @@ final class AccessPage {
                                 .toList());
     }
 
-    private JsonFields describe(Permission permission) {
+    private JsonObjectBuilder describe(Permission permission) {
         Bytes key = Bytes.fromByteString(permission.getKey());
         Bytes end = Bytes.fromByteString(permission.getRangeEnd());
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("type", permission.getPermType().name())
                 .with("key", request.show(key))
                 .with("rangeEnd", request.show(end))
@@ -114,7 +114,7 @@ final class AccessPage {
     }
 
     /** Answers "may this user read and write this key", with the roles that allow it. */
-    private Optional<JsonFields> check() {
+    private Optional<JsonObjectBuilder> check() {
         String name = request.text("user");
         Bytes key = request.key("key");
         if (name.isEmpty() || key.isEmpty()) {
@@ -124,7 +124,7 @@ final class AccessPage {
             throw new PageException(403, "only a user with the role root may check the permissions of other users");
         }
         Optional<User> user = findUser(name);
-        JsonFields json = new JsonFields().with("userExists", user.isPresent());
+        JsonObjectBuilder json = new JsonObjectBuilder().with("userExists", user.isPresent());
         for (Access access : Access.values()) {
             List<String> granting = user.orElse(User.getDefaultInstance()).getRolesList().stream()
                     .filter(role -> grants(role, access, key))

@@ -56,8 +56,8 @@ final class CoordinationPage {
     /** By the name of the folder that they are in. */
     private final NavigableMap<String, List<Contender>> contenders = new TreeMap<>();
 
-    private final List<Map.Entry<Long, JsonFields>> holders = new ArrayList<>();
-    private final List<Map.Entry<Long, JsonFields>> waiters = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonObjectBuilder>> holders = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonObjectBuilder>> waiters = new ArrayList<>();
     private int contenderKeys;
     private boolean isIncomplete;
 
@@ -72,20 +72,20 @@ final class CoordinationPage {
         Arrays.sort(leases);
     }
 
-    static JsonFields render(PageRequest request) throws InterruptedException {
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
         CoordinationPage page = new CoordinationPage(request);
         Optional<Bytes> stop = page.keys.walk(KeyRange.all(), page::visit);
         page.addIdleQueues();
-        List<JsonFields> queues = page.describeAll(page.queues, page::describeQueue);
-        List<JsonFields> topics = page.describeAll(page.topics, page::describeTopic);
-        List<JsonFields> locks = page.describeAll(page.lockNames(stop), page::describeLock);
+        List<JsonObjectBuilder> queues = page.describeAll(page.queues, page::describeQueue);
+        List<JsonObjectBuilder> topics = page.describeAll(page.topics, page::describeTopic);
+        List<JsonObjectBuilder> locks = page.describeAll(page.lockNames(stop), page::describeLock);
         if (!request.isPast()) {
             request.sources()
                     .leases()
                     .addTo(Stream.concat(page.holders.stream(), page.waiters.stream())
                             .toList());
         }
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("locks", locks)
                 .with("queues", queues)
                 .with("topics", topics)
@@ -176,8 +176,8 @@ final class CoordinationPage {
         return folder.substring(0, folder.lastIndexOf('/'));
     }
 
-    private List<JsonFields> describeAll(Set<String> names, Function<String, JsonFields> describe) {
-        List<JsonFields> described = new ArrayList<>();
+    private List<JsonObjectBuilder> describeAll(Set<String> names, Function<String, JsonObjectBuilder> describe) {
+        List<JsonObjectBuilder> described = new ArrayList<>();
         for (String name : names) {
             if (described.size() == MAX_NAMES || request.isFull()) {
                 isIncomplete = true;
@@ -198,8 +198,8 @@ final class CoordinationPage {
         return contenders.getOrDefault(folder, List.of());
     }
 
-    private JsonFields describeQueue(String name) {
-        return new JsonFields()
+    private JsonObjectBuilder describeQueue(String name) {
+        return new JsonObjectBuilder()
                 .with("items", count(name + "/i/"))
                 .with("claimed", count(name + "/c/"))
                 .with("delayed", count(name + "/l/"))
@@ -207,8 +207,8 @@ final class CoordinationPage {
                 .with("idleWorkers", contendersIn(name + "/w").size());
     }
 
-    private JsonFields describeTopic(String name) {
-        return new JsonFields()
+    private JsonObjectBuilder describeTopic(String name) {
+        return new JsonObjectBuilder()
                 .with("messages", count(name + "/m/"))
                 .with("groups", count(name + "/g/"))
                 .with("subscribers", count(name + "/w/"));
@@ -247,7 +247,7 @@ final class CoordinationPage {
         };
     }
 
-    private JsonFields describeLock(String name) {
+    private JsonObjectBuilder describeLock(String name) {
         if (contenders.containsKey(name)) {
             List<Contender> queue = inOrder(name);
             boolean isLock = queue.stream()
@@ -292,11 +292,11 @@ final class CoordinationPage {
         return contendersIn(folder).stream().map(Contender::name).collect(Collectors.toSet());
     }
 
-    private JsonFields describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {
-        List<JsonFields> shown = new ArrayList<>();
+    private JsonObjectBuilder describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {
+        List<JsonObjectBuilder> shown = new ArrayList<>();
         for (int i = 0; i < Math.min(queue.size(), MAX_CONTENDERS); i++) {
             Contender contender = queue.get(i);
-            JsonFields json = new JsonFields()
+            JsonObjectBuilder json = new JsonObjectBuilder()
                     .with("key", request.show(contender.key()))
                     .with("value", request.counted(contender.value()))
                     .with("isHolder", isHolder.test(i))
@@ -308,6 +308,9 @@ final class CoordinationPage {
             (isHolder.test(i) ? holders : waiters).add(Map.entry(contender.lease(), json));
             shown.add(json);
         }
-        return new JsonFields().with("kind", kind).with("contenders", shown).with("count", queue.size());
+        return new JsonObjectBuilder()
+                .with("kind", kind)
+                .with("contenders", shown)
+                .with("count", queue.size());
     }
 }

@@ -51,16 +51,16 @@ final class HaproxyPage {
 
     private HaproxyPage(PageRequest request) {
         this.request = request;
-        this.prefix = "pharos.haproxy/" + ServiceRegistry.folderOf(request) + "/";
+        this.prefix = "pharos.haproxy/" + RegistryReader.folderOf(request) + "/";
     }
 
-    static JsonFields render(PageRequest request) {
+    static JsonObjectBuilder render(PageRequest request) {
         HaproxyPage page = new HaproxyPage(request);
         List<Proxy> proxies = page.proxies();
         Optional<Proxy> selected = proxies.stream()
                 .filter(proxy -> request.text("proxy").isEmpty() || proxy.name().equals(request.text("proxy")))
                 .findFirst();
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("proxies", proxies.stream().map(page::describe).toList())
                 .with("stopped", page.stopped)
                 .with("selected", selected.map(Proxy::name))
@@ -118,12 +118,12 @@ final class HaproxyPage {
     }
 
     private Optional<Proxy> decode(EncodedKeyValue status) {
-        return ServiceRegistry.decode(
+        return RegistryReader.decode(
                 status.value(),
                 json -> new Proxy(
                         nameOf(status.key()),
                         status.lease(),
-                        request.counted(ServiceRegistry.string(json, "problem")),
+                        request.counted(RegistryReader.string(json, "problem")),
                         json.has("pinned") ? OptionalLong.of(json.get("pinned").getAsLong()) : OptionalLong.empty(),
                         json.getAsJsonArray("generations").asList().stream()
                                 .map(JsonElement::getAsJsonObject)
@@ -136,9 +136,9 @@ final class HaproxyPage {
                                 .toList()));
     }
 
-    private JsonFields describe(Proxy proxy) {
+    private JsonObjectBuilder describe(Proxy proxy) {
         Bytes requestKey = Bytes.fromUtf8(prefix + proxy.name() + "/request");
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("name", proxy.name())
                 .with("problem", proxy.problem())
                 .with("pinned", proxy.pinned())
@@ -148,8 +148,8 @@ final class HaproxyPage {
                 .with("isWritable", request.viewer().mayWrite(requestKey));
     }
 
-    private static JsonFields describe(Generation generation) {
-        return new JsonFields()
+    private static JsonObjectBuilder describe(Generation generation) {
+        return new JsonObjectBuilder()
                 .with("number", generation.number())
                 .with("time", generation.timeMillis())
                 .with("revision", generation.revision())
@@ -157,7 +157,7 @@ final class HaproxyPage {
     }
 
     /** Generations are listed newest first, and the newest is the default. */
-    private Optional<JsonFields> describeSelectedGeneration(Proxy proxy) {
+    private Optional<JsonObjectBuilder> describeSelectedGeneration(Proxy proxy) {
         OptionalLong wanted = request.number("generation");
         List<Generation> fromSelected = proxy.generations().stream()
                 .dropWhile(generation -> generation.number() != wanted.orElse(generation.number()))
@@ -205,11 +205,11 @@ final class HaproxyPage {
         return texts;
     }
 
-    private List<JsonFields> changesAfter(long revision, KeyReader keys) {
-        KeyRange range = new ServiceRegistry(keys, ServiceRegistry.folderOf(request)).rangeOf("");
+    private List<JsonObjectBuilder> changesAfter(long revision, KeyReader keys) {
+        KeyRange range = new RegistryReader(keys, RegistryReader.folderOf(request)).rangeOf("");
         return keys.changes(range, MAX_CHANGES).stream()
                 .takeWhile(change -> change.revision() > revision && !request.isFull())
-                .map(change -> new JsonFields()
+                .map(change -> new JsonObjectBuilder()
                         .with("key", request.show(change.key()))
                         .with("revision", change.revision())
                         .with("change", KeysPage.kindOf(change)))
@@ -217,7 +217,7 @@ final class HaproxyPage {
     }
 
     private Map<String, Map<Integer, Set<String>>> sourcesOfLines(Map<String, String> files, KeyReader keys) {
-        LineSources finder = new LineSources(request, keys);
+        ConfigLineSources finder = new ConfigLineSources(request, keys);
         Map<String, Map<Integer, Set<String>>> sources = new LinkedHashMap<>();
         files.forEach((path, text) -> sources.put(path, finder.of(text)));
         return sources;

@@ -17,7 +17,7 @@ final class KeySearch {
     private final PageRequest request;
     private final KeyReader keys;
     private final byte[] text;
-    private final List<JsonFields> results = new ArrayList<>();
+    private final List<JsonObjectBuilder> results = new ArrayList<>();
     private byte[] buffer = new byte[256];
     private Optional<Bytes> next = Optional.empty();
 
@@ -33,7 +33,7 @@ final class KeySearch {
         }
     }
 
-    static JsonFields render(PageRequest request) {
+    static JsonObjectBuilder render(PageRequest request) {
         KeySearch search = new KeySearch(request);
         KeyRange range = KeysPage.requestedRange(request);
         if (request.text("values").equals("true")) {
@@ -41,7 +41,7 @@ final class KeySearch {
         } else {
             search.next = search.keys.walk(range, search::visitKey);
         }
-        return new JsonFields().with("entries", search.results).with("next", search.next.map(request::show));
+        return new JsonObjectBuilder().with("entries", search.results).with("next", search.next.map(request::show));
     }
 
     private boolean hasRoom() {
@@ -53,7 +53,7 @@ final class KeySearch {
         if (indexInBuffer(entry.keyLength()) < 0 || !keys.exists(entry)) {
             return true;
         }
-        return hasRoom() && results.add(new JsonFields().with("key", request.show(entry.key())));
+        return hasRoom() && results.add(new JsonObjectBuilder().with("key", request.show(entry.key())));
     }
 
     private boolean visitPair(EncodedKeyValue pair) {
@@ -63,7 +63,7 @@ final class KeySearch {
         }
         int inValue = indexIn(pair.value());
         if (inValue >= 0 || indexIn(pair.key()) >= 0) {
-            results.add(new JsonFields()
+            results.add(new JsonObjectBuilder()
                     .with("key", request.show(pair.key()))
                     .with("excerpt", request.excerpt(pair.value().slice(Math.max(0, inValue - EXCERPT_LEAD_BYTES)))));
         }

@@ -21,7 +21,7 @@ final class KeysPage {
     private final PageRequest request;
     private final KeyReader keys;
     private final Bytes prefix;
-    private final List<JsonFields> entries = new ArrayList<>();
+    private final List<JsonObjectBuilder> entries = new ArrayList<>();
 
     private KeysPage(PageRequest request) {
         this.request = request;
@@ -29,10 +29,10 @@ final class KeysPage {
         this.prefix = request.key("prefix");
     }
 
-    static JsonFields render(PageRequest request) {
+    static JsonObjectBuilder render(PageRequest request) {
         KeysPage page = new KeysPage(request);
         Optional<Bytes> next = page.listLevel();
-        JsonFields json = new JsonFields()
+        JsonObjectBuilder json = new JsonObjectBuilder()
                 .with("entries", page.entries)
                 .with("next", next.map(request::show))
                 .with("count", page.keys.count(KeyRange.prefix(page.prefix)));
@@ -55,11 +55,11 @@ final class KeysPage {
      */
     private Optional<Bytes> listLevel() {
         KeyRange rest = requestedRange(request);
-        Map<Bytes, JsonFields> folders = new LinkedHashMap<>();
+        Map<Bytes, JsonObjectBuilder> folders = new LinkedHashMap<>();
         Optional<Bytes> next = keys.walk(rest, entry -> !keys.exists(entry));
         while (next.isPresent() && entries.size() < MAX_ENTRIES && !request.isFull() && !keys.isOutOfTime()) {
             Optional<Bytes> folder = folderOf(next.get());
-            JsonFields entry = new JsonFields()
+            JsonObjectBuilder entry = new JsonObjectBuilder()
                     .with(folder.isPresent() ? "folder" : "key", request.show(folder.orElse(next.get())));
             entries.add(entry);
             folder.ifPresent(name -> folders.put(name, entry));
@@ -80,13 +80,13 @@ final class KeysPage {
         return Optional.empty();
     }
 
-    private JsonFields describe(Bytes key) {
+    private JsonObjectBuilder describe(Bytes key) {
         List<Event> history = keys.changes(KeyRange.single(key), MAX_VERSIONS);
         OptionalLong wanted = request.number("version");
         Optional<Event> version = history.stream()
                 .filter(change -> wanted.equals(OptionalLong.of(change.revision())))
                 .findFirst();
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("key", request.show(key))
                 .with("isReadable", request.viewer().may(Access.READ, KeyRange.single(key)))
                 .with("isWritable", request.viewer().mayWrite(key))
@@ -103,8 +103,8 @@ final class KeysPage {
                                 .with("previousValue", keys.before(change).map(pair -> base64(pair.value())))));
     }
 
-    private JsonFields describe(EncodedKeyValue pair) {
-        return new JsonFields()
+    private JsonObjectBuilder describe(EncodedKeyValue pair) {
+        return new JsonObjectBuilder()
                 .with("value", base64(pair.value()))
                 .with("version", pair.version())
                 .with("createRevision", pair.createRevision())
@@ -114,8 +114,8 @@ final class KeysPage {
                 .with("lease", Optional.of(pair.lease()).filter(id -> id != 0).map(LeaseExpiries::text));
     }
 
-    private JsonFields summarize(Event change) {
-        return new JsonFields()
+    private JsonObjectBuilder summarize(Event change) {
+        return new JsonObjectBuilder()
                 .with("revision", change.revision())
                 .with("time", request.timeOf(change.revision()))
                 .with("change", kindOf(change))

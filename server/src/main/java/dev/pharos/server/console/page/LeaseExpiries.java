@@ -54,7 +54,7 @@ public final class LeaseExpiries {
     }
 
     /** Adds the field {@code expires} to the JSON of each lease for which the leader answers in time. */
-    void addTo(List<Map.Entry<Long, JsonFields>> leasesWithJson) throws InterruptedException {
+    void addTo(List<Map.Entry<Long, JsonObjectBuilder>> leasesWithJson) throws InterruptedException {
         List<CompletableFuture<OptionalLong>> answers = leasesWithJson.stream()
                 .limit(MAX_OPEN_QUESTIONS)
                 .map(lease -> expiries.get(lease.getKey()))

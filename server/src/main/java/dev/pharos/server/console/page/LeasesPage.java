@@ -68,7 +68,7 @@ final class LeasesPage {
         }
     }
 
-    static JsonFields render(PageRequest request) throws InterruptedException {
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
         LeasesPage page = new LeasesPage(request);
         long from = page.selected.orElse(id(request, "from").orElse(Long.MIN_VALUE));
         long to = page.selected.orElse(Long.MAX_VALUE);
@@ -77,14 +77,14 @@ final class LeasesPage {
         } else {
             page.findInStore(from, to);
         }
-        List<Map.Entry<Long, JsonFields>> shown = page.leases.entrySet().stream()
+        List<Map.Entry<Long, JsonObjectBuilder>> shown = page.leases.entrySet().stream()
                 .limit(MAX_LEASES)
                 .map(lease -> Map.entry(lease.getKey(), page.describe(lease.getKey(), lease.getValue())))
                 .toList();
         if (!request.isPast()) {
             request.sources().leases().addTo(shown);
         }
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("leases", shown.stream().map(Map.Entry::getValue).toList())
                 .with(
                         "next",
@@ -139,8 +139,8 @@ final class LeasesPage {
         isIncomplete = stop.isPresent();
     }
 
-    private JsonFields describe(long id, LeaseKeys lease) {
-        return new JsonFields()
+    private JsonObjectBuilder describe(long id, LeaseKeys lease) {
+        return new JsonObjectBuilder()
                 .with("id", LeaseExpiries.text(id))
                 .with(
                         "ttl",

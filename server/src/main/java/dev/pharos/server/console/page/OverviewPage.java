@@ -23,13 +23,13 @@ final class OverviewPage {
 
     private final PageRequest request;
     private final List<ClusterProblem> problems = new ArrayList<>();
-    private final JsonFields json = new JsonFields();
+    private final JsonObjectBuilder json = new JsonObjectBuilder();
 
     private OverviewPage(PageRequest request) {
         this.request = request;
     }
 
-    static JsonFields render(PageRequest request) throws InterruptedException {
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
         // Reports are about the present only.
         Map<Long, MemberStatus> statuses =
                 request.isPast() ? Map.of() : request.sources().cluster().statuses();
@@ -45,7 +45,7 @@ final class OverviewPage {
                 .with(
                         "problems",
                         page.problems.stream()
-                                .map(problem -> new JsonFields()
+                                .map(problem -> new JsonObjectBuilder()
                                         .with("code", problem.code())
                                         .with("isCritical", problem.isCritical())
                                         .with("details", problem.details()))
@@ -55,7 +55,7 @@ final class OverviewPage {
     private void addCluster(ClusterSnapshot cluster, Map<Long, MemberStatus> statuses) {
         problems.addAll(ClusterProblem.find(cluster, statuses));
         Map<Long, MemberReport> reports = ClusterProblem.currentReports(cluster, statuses);
-        List<JsonFields> members = new ArrayList<>();
+        List<JsonObjectBuilder> members = new ArrayList<>();
         for (ClusterMember member : cluster.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::name))
                 .toList()) {
@@ -75,9 +75,9 @@ final class OverviewPage {
         json.with("members", members).with("toleratedFailures", cluster.toleratedFailures());
     }
 
-    private JsonFields describe(ClusterMember member, ClusterSnapshot cluster) {
+    private JsonObjectBuilder describe(ClusterMember member, ClusterSnapshot cluster) {
         String follower = member.isLearner() ? "learner" : "follower";
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("id", member.hexId())
                 .with("name", cluster.nameOf(member.id()))
                 .with("clientUrls", member.clientUrls())
@@ -86,16 +86,16 @@ final class OverviewPage {
                 .with("isSelf", member.id() == request.sources().member().memberId());
     }
 
-    private static JsonFields describe(MemberReport.Storage storage) {
-        return new JsonFields()
+    private static JsonObjectBuilder describe(MemberReport.Storage storage) {
+        return new JsonObjectBuilder()
                 .with("size", storage.size())
                 .with("sizeInUse", storage.sizeInUse())
                 .with("quota", storage.quota())
                 .with("diskFree", storage.diskFree());
     }
 
-    private static JsonFields describe(MemberReport.Certificate certificate) {
-        return new JsonFields()
+    private static JsonObjectBuilder describe(MemberReport.Certificate certificate) {
+        return new JsonObjectBuilder()
                 .with("use", certificate.use())
                 .with("subject", certificate.subject())
                 .with("expires", certificate.expiresMillis());
@@ -115,7 +115,7 @@ final class OverviewPage {
 
     private void addServices() {
         ServiceTally tally = new ServiceTally();
-        new ServiceRegistry(request).forEachInstance("", instance -> {
+        new RegistryReader(request).forEachInstance("", instance -> {
             tally.add(instance);
             return true;
         });
@@ -129,12 +129,12 @@ final class OverviewPage {
 
     /** A service without instances has no keys, so only the history knows it. It may have been ended on purpose. */
     private void addVanishedServices() {
-        ServiceRegistry registry = new ServiceRegistry(request);
+        RegistryReader registry = new RegistryReader(request);
         request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
                 .filter(change -> change.kind() == Event.Kind.DELETE
                         && request.isRecent(change.revision(), VANISHED_SERVICE_WARNING))
                 .flatMap(change -> registry.parseInstanceKey(change.key()).stream())
-                .map(ServiceRegistry.InstanceName::service)
+                .map(RegistryReader.InstanceName::service)
                 .distinct()
                 .filter(service -> !registry.hasInstances(service) && !request.isFull())
                 .limit(MAX_SERVICE_PROBLEMS)
@@ -151,7 +151,7 @@ final class OverviewPage {
         int available;
         int reported;
 
-        void add(ServiceRegistry.Instance instance) {
+        void add(RegistryReader.Instance instance) {
             if (!instance.service().equals(service)) {
                 endService();
                 service = instance.service();
@@ -172,9 +172,9 @@ final class OverviewPage {
     }
 
     /** Returns the last changes of the leader and of the members' reachability, newest first. */
-    private List<JsonFields> events() {
+    private List<JsonObjectBuilder> events() {
         List<ClusterSnapshot> history = request.clusterHistory();
-        List<JsonFields> events = new ArrayList<>();
+        List<JsonObjectBuilder> events = new ArrayList<>();
         for (int i = history.size() - 1; i > 0 && events.size() < MAX_EVENTS; i--) {
             ClusterSnapshot before = history.get(i - 1);
             ClusterSnapshot after = history.get(i);
@@ -194,8 +194,8 @@ final class OverviewPage {
         return events;
     }
 
-    private static JsonFields event(String code, ClusterSnapshot cluster, long member) {
-        return new JsonFields()
+    private static JsonObjectBuilder event(String code, ClusterSnapshot cluster, long member) {
+        return new JsonObjectBuilder()
                 .with("code", code)
                 .with("time", cluster.sinceMillis())
                 .with("member", cluster.nameOf(member));

@@ -19,7 +19,7 @@ final class PageRequest {
     private static final int MAX_ANSWER_CHARS = 1 << 20;
     private static final int EXCERPT_BYTES = 200;
 
-    private final Pages.Sources sources;
+    private final PageRenderer.Sources sources;
     private final Map<String, String> parameters;
     private final Viewer viewer;
     private final KeyReader keys;
@@ -28,7 +28,7 @@ final class PageRequest {
     private long answerChars;
 
     /** @throws PageException if the parameters name a moment that can't be shown */
-    PageRequest(Pages.Sources sources, Map<String, String> parameters, Viewer viewer, Duration timeLimit) {
+    PageRequest(PageRenderer.Sources sources, Map<String, String> parameters, Viewer viewer, Duration timeLimit) {
         this.sources = sources;
         this.parameters = parameters;
         this.viewer = viewer;
@@ -86,7 +86,7 @@ final class PageRequest {
         }
     }
 
-    Pages.Sources sources() {
+    PageRenderer.Sources sources() {
         return sources;
     }
 

@@ -1,8 +1,8 @@
 package dev.pharos.server.console.page;
 
 import dev.pharos.kvstore.auth.Access;
-import dev.pharos.server.console.page.ServiceRegistry.Instance;
-import dev.pharos.server.console.page.ServiceRegistry.Registered;
+import dev.pharos.server.console.page.RegistryReader.Instance;
+import dev.pharos.server.console.page.RegistryReader.Registered;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ final class PrometheusTargets {
     private PrometheusTargets() {}
 
     static String render(PageRequest request, long maxChars) {
-        ServiceRegistry registry = new ServiceRegistry(request);
+        RegistryReader registry = new RegistryReader(request);
         Set<String> services =
                 new LinkedHashSet<>(List.of(request.text("service").split(",", -1)));
         StringBuilder json = new StringBuilder("[");
@@ -50,23 +50,23 @@ final class PrometheusTargets {
         return json.append(']').toString();
     }
 
-    private static Optional<JsonFields> target(Instance instance, Registered own, String wantedPort) {
+    private static Optional<JsonObjectBuilder> target(Instance instance, Registered own, String wantedPort) {
         Stream<String> portNames = wantedPort.isEmpty()
                 ? Stream.concat(Stream.of("metrics", "http"), own.ports().keySet().stream())
                 : Stream.of(wantedPort);
         return portNames
                 .filter(own.ports()::containsKey)
                 .findFirst()
-                .map(port -> new JsonFields()
+                .map(port -> new JsonObjectBuilder()
                         .with(
                                 "targets",
-                                List.of(ServiceRegistry.address(
+                                List.of(RegistryReader.address(
                                         own.host(), own.ports().getOrDefault(port, 0))))
                         .with("labels", labels(instance, own).with(LABEL + "port_name", port)));
     }
 
-    private static JsonFields labels(Instance instance, Registered own) {
-        JsonFields labels = new JsonFields()
+    private static JsonObjectBuilder labels(Instance instance, Registered own) {
+        JsonObjectBuilder labels = new JsonObjectBuilder()
                 .with(LABEL + "service", instance.service())
                 .with(LABEL + "instance", instance.id())
                 .with(LABEL + "status", instance.status())

@@ -4,10 +4,10 @@ import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.server.console.cluster.DeletionLog.Cause;
 import dev.pharos.server.console.cluster.DeletionLog.Deletion;
-import dev.pharos.server.console.page.ServiceRegistry.Instance;
-import dev.pharos.server.console.page.ServiceRegistry.InstanceName;
-import dev.pharos.server.console.page.ServiceRegistry.InstanceOverride;
-import dev.pharos.server.console.page.ServiceRegistry.Registered;
+import dev.pharos.server.console.page.RegistryReader.Instance;
+import dev.pharos.server.console.page.RegistryReader.InstanceName;
+import dev.pharos.server.console.page.RegistryReader.InstanceOverride;
+import dev.pharos.server.console.page.RegistryReader.Registered;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -29,12 +29,12 @@ final class ServicesPage {
     private static final int MAX_EVENTS = 20;
 
     private final PageRequest request;
-    private final ServiceRegistry registry;
+    private final RegistryReader registry;
     private final String service;
     private final List<String> filter;
     private final Map<String, Summary> summaries = new LinkedHashMap<>();
-    private final List<JsonFields> instances = new ArrayList<>();
-    private final List<Map.Entry<Long, JsonFields>> overrideLeases = new ArrayList<>();
+    private final List<JsonObjectBuilder> instances = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonObjectBuilder>> overrideLeases = new ArrayList<>();
     private boolean isIncomplete;
 
     /** The instances of one service that match the filter. */
@@ -63,8 +63,8 @@ final class ServicesPage {
             }
         }
 
-        JsonFields toJson(String name) {
-            return new JsonFields()
+        JsonObjectBuilder toJson(String name) {
+            return new JsonObjectBuilder()
                     .with("name", name)
                     .with("instances", instances)
                     .with("available", available)
@@ -76,17 +76,17 @@ final class ServicesPage {
 
     private ServicesPage(PageRequest request) {
         this.request = request;
-        this.registry = new ServiceRegistry(request);
+        this.registry = new RegistryReader(request);
         this.service = request.text("service");
         this.filter = Stream.of(request.text("filter").toLowerCase(Locale.ROOT).split("\\s+"))
                 .filter(term -> !term.isEmpty())
                 .toList();
     }
 
-    static JsonFields render(PageRequest request) throws InterruptedException {
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
         ServicesPage page = new ServicesPage(request);
         page.registry.forEachInstance(page.service, page::add);
-        JsonFields json = new JsonFields()
+        JsonObjectBuilder json = new JsonObjectBuilder()
                 .with(
                         "services",
                         page.summaries.entrySet().stream()
@@ -94,7 +94,7 @@ final class ServicesPage {
                                 .toList())
                 .with("events", page.events());
         if (!page.service.isEmpty()) {
-            List<JsonFields> waiting = page.overridesWithoutInstance();
+            List<JsonObjectBuilder> waiting = page.overridesWithoutInstance();
             if (!request.isPast()) {
                 request.sources().leases().addTo(page.overrideLeases);
             }
@@ -150,8 +150,8 @@ final class ServicesPage {
         return labels.stream();
     }
 
-    private JsonFields describe(Instance instance) {
-        JsonFields json = describe(new InstanceName(instance.service(), instance.id()), instance.overridePair())
+    private JsonObjectBuilder describe(Instance instance) {
+        JsonObjectBuilder json = describe(new InstanceName(instance.service(), instance.id()), instance.overridePair())
                 .with("key", request.show(instance.pair().key()))
                 .with("status", instance.status())
                 .with("weight", instance.weight())
@@ -169,9 +169,9 @@ final class ServicesPage {
         return json;
     }
 
-    private JsonFields describe(InstanceName name, Optional<EncodedKeyValue> override) {
+    private JsonObjectBuilder describe(InstanceName name, Optional<EncodedKeyValue> override) {
         Bytes overrideKey = registry.overrideKey(name.service(), name.id());
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("id", name.id())
                 .with("overrideKey", request.show(overrideKey))
                 .with("isWritable", request.viewer().mayWrite(overrideKey))
@@ -179,9 +179,9 @@ final class ServicesPage {
     }
 
     /** A malformed override has no effect, but it can be replaced or reset. */
-    private JsonFields describeOverride(EncodedKeyValue pair) {
-        Optional<InstanceOverride> override = ServiceRegistry.decodeOverride(pair);
-        JsonFields json = new JsonFields()
+    private JsonObjectBuilder describeOverride(EncodedKeyValue pair) {
+        Optional<InstanceOverride> override = RegistryReader.decodeOverride(pair);
+        JsonObjectBuilder json = new JsonObjectBuilder()
                 .with("status", override.flatMap(InstanceOverride::status))
                 .with("weight", override.flatMap(InstanceOverride::weight))
                 .with(
@@ -196,8 +196,8 @@ final class ServicesPage {
     }
 
     /** An override stays while its instance is gone, and would surprise whoever starts the instance again. */
-    private List<JsonFields> overridesWithoutInstance() {
-        List<JsonFields> overrides = new ArrayList<>();
+    private List<JsonObjectBuilder> overridesWithoutInstance() {
+        List<JsonObjectBuilder> overrides = new ArrayList<>();
         request.keys().scan(KeyRange.prefix(registry.overrideKey(service, "")), pair -> {
             registry.parseOverrideKey(pair.key())
                     .filter(name ->
@@ -210,7 +210,7 @@ final class ServicesPage {
         return overrides;
     }
 
-    private List<JsonFields> events() {
+    private List<JsonObjectBuilder> events() {
         return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
                 .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
                 .takeWhile(change -> !request.isFull())
@@ -219,11 +219,11 @@ final class ServicesPage {
                 .toList();
     }
 
-    private JsonFields describe(Event change, InstanceName name) {
+    private JsonObjectBuilder describe(Event change, InstanceName name) {
         Optional<Deletion> deletion = change.isCreate()
                 ? Optional.empty()
                 : request.sources().deletions().find(change.revision());
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("service", request.counted(name.service()))
                 .with("id", request.counted(name.id()))
                 .with("revision", change.revision())
@@ -238,7 +238,7 @@ final class ServicesPage {
     private String causeOfDeparture(Event change, Optional<Cause> cause) {
         boolean wasDraining = request.keys()
                 .before(change)
-                .flatMap(pair -> ServiceRegistry.decodeInstance(pair.value()))
+                .flatMap(pair -> RegistryReader.decodeInstance(pair.value()))
                 .map(Registered::status)
                 .equals(Optional.of("draining"));
         if (cause.isEmpty()) {

@@ -1,6 +1,7 @@
 /**
  * <b>What lives here.</b> The data of the console's pages as JSON, one class for each page, and Prometheus' discovery.
- * {@link dev.pharos.server.console.page.Pages} finds a page by its name; {@code docs/console-api.md} describes them.
+ * {@link dev.pharos.server.console.page.PageRenderer} finds a page by its name; {@code docs/console-api.md} describes
+ * them.
  *
  * <p><b>Where it stands.</b> Between the console's HTTP handlers and the store. Pages only read, and only through a
  * {@code KeyReader}, which hides what the user may not read. They know the key layouts of the discovery client, the

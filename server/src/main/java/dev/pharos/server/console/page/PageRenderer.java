@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Renders the data of the console's pages by their names. Thread-safe; rendering blocks. */
-public final class Pages {
+public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
             "revision time folder filter service port prefix from key version text values lease proxy generation user"
@@ -36,18 +36,18 @@ public final class Pages {
     private static final Duration PROMETHEUS_TIME_LIMIT = Duration.ofSeconds(5);
 
     private interface Page {
-        JsonFields render(PageRequest request) throws InterruptedException;
+        JsonObjectBuilder render(PageRequest request) throws InterruptedException;
     }
 
     /** Where the pages get their data. */
     public record Sources(MemberContext member, ClusterMonitor cluster, DeletionLog deletions, LeaseExpiries leases) {}
 
     /** The data of a page, and the revision that they show. */
-    public record Rendered(JsonFields data, long revision) {}
+    public record Rendered(JsonObjectBuilder data, long revision) {}
 
     private final Sources sources;
 
-    public Pages(Sources sources) {
+    public PageRenderer(Sources sources) {
         this.sources = sources;
     }
 
@@ -63,22 +63,24 @@ public final class Pages {
                     404, "there is no such page; the pages are " + String.join(", ", new TreeSet<>(PAGES.keySet())));
         }
         PageRequest request = new PageRequest(sources, parameters, viewer, TIME_LIMIT);
-        JsonFields data = page.render(request);
+        JsonObjectBuilder data = page.render(request);
         if (request.isPast()) {
             data.with(
                     "past",
-                    new JsonFields().with("revision", request.keys().revision()).with("time", request.moment()));
+                    new JsonObjectBuilder()
+                            .with("revision", request.keys().revision())
+                            .with("time", request.moment()));
         }
         return new Rendered(data, request.keys().revision());
     }
 
     /** Renders what the frame of every page shows: the range of revisions, and the health of the cluster. */
-    public JsonFields status() throws InterruptedException {
+    public JsonObjectBuilder status() throws InterruptedException {
         Map<Long, ClusterMonitor.MemberStatus> statuses = sources.cluster().statuses();
         ClusterSnapshot cluster = sources.cluster().current();
         List<ClusterProblem> problems = ClusterProblem.find(cluster, statuses);
         ReadView view = sources.member().store().view();
-        return new JsonFields()
+        return new JsonObjectBuilder()
                 .with("time", System.currentTimeMillis())
                 .with("member", cluster.nameOf(sources.member().memberId()))
                 .with(

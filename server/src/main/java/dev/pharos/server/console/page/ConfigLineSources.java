@@ -1,6 +1,6 @@
 package dev.pharos.server.console.page;
 
-import dev.pharos.server.console.page.ServiceRegistry.Instance;
+import dev.pharos.server.console.page.RegistryReader.Instance;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * instance comes from its key and its override, and the heading of the section around it from the settings of its
  * service. Any user may have written the files and the instances, so all of them are limited. Not thread-safe.
  */
-final class LineSources {
+final class ConfigLineSources {
     private static final Pattern WORD = Pattern.compile("[\\w.:\\[\\]-]++");
     private static final int MAX_LINE_CHARS = 2000;
     private static final int MAX_NAME_BYTES = 300;
@@ -32,17 +32,17 @@ final class LineSources {
 
     private final PageRequest request;
     private final KeyReader keys;
-    private final ServiceRegistry registry;
+    private final RegistryReader registry;
     private final Map<String, List<Source>> byAddress = new HashMap<>();
     private int sourceCount;
 
     private record Source(String service, List<Bytes> keys) {}
 
     /** @param keys the registry at the revision from which the files were made */
-    LineSources(PageRequest request, KeyReader keys) {
+    ConfigLineSources(PageRequest request, KeyReader keys) {
         this.request = request;
         this.keys = keys;
-        this.registry = new ServiceRegistry(keys, ServiceRegistry.folderOf(request));
+        this.registry = new RegistryReader(keys, RegistryReader.folderOf(request));
         registry.forEachInstance("", instance -> {
             instance.registered()
                     .ifPresent(own -> add(instance, own.host(), own.ports().values()));
@@ -62,7 +62,7 @@ final class LineSources {
         for (int port : ports) {
             if (sourceCount++ < MAX_SOURCES) {
                 List<Source> sources =
-                        byAddress.computeIfAbsent(ServiceRegistry.address(host, port), first -> new ArrayList<>());
+                        byAddress.computeIfAbsent(RegistryReader.address(host, port), first -> new ArrayList<>());
                 if (sources.size() < MAX_SOURCES_PER_ADDRESS) {
                     sources.add(source);
                 }

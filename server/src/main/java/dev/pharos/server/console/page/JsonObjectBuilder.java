@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Builds a JSON object. Empty optionals are left out. Not thread-safe. */
-public final class JsonFields {
+public final class JsonObjectBuilder {
     private final JsonObject object = new JsonObject();
 
     /**
@@ -18,7 +18,7 @@ public final class JsonFields {
      *
      * @param value a string, number, boolean, JSON value or other builder, or an optional, collection or map of them
      */
-    public JsonFields with(String name, Object value) {
+    public JsonObjectBuilder with(String name, Object value) {
         if (value instanceof Optional<?> optional) {
             optional.ifPresent(present -> with(name, present));
         } else if (value instanceof OptionalLong optional) {
@@ -36,11 +36,11 @@ public final class JsonFields {
             return array;
         }
         if (value instanceof Map<?, ?> map) {
-            JsonFields fields = new JsonFields();
+            JsonObjectBuilder fields = new JsonObjectBuilder();
             map.forEach((name, each) -> fields.with(name.toString(), each));
             return fields.object;
         }
-        if (value instanceof JsonFields fields) {
+        if (value instanceof JsonObjectBuilder fields) {
             return fields.object;
         }
         if (value instanceof Number number) {

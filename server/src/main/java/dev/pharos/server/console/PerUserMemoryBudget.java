@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A number of bytes that users share, so that none of them can take more than half. Thread-safe. */
-final class SharedBudget {
+final class PerUserMemoryBudget {
     private final long maxBytes;
 
     /** Guarded by {@code this}, like the field below. */
@@ -12,7 +12,7 @@ final class SharedBudget {
 
     private long usedBytes;
 
-    SharedBudget(long maxBytes) {
+    PerUserMemoryBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 

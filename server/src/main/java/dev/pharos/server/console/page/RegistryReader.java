@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the registered instances, in the layout and the format of the discovery client. */
-final class ServiceRegistry {
+final class RegistryReader {
     private static final String INSTANCES = "instances";
     private static final String OVERRIDES = "adjustments";
     private static final Set<String> AVAILABLE = Set.of("up", "warming", "degraded");
@@ -86,11 +86,11 @@ final class ServiceRegistry {
     /** The service and the instance that a key belongs to. */
     record InstanceName(String service, String id) {}
 
-    ServiceRegistry(PageRequest request) {
+    RegistryReader(PageRequest request) {
         this(request.keys(), folderOf(request));
     }
 
-    ServiceRegistry(KeyReader keys, String folder) {
+    RegistryReader(KeyReader keys, String folder) {
         this.keys = keys;
         this.folder = folder;
     }
@@ -162,7 +162,7 @@ final class ServiceRegistry {
                 pair,
                 registered,
                 override,
-                override.flatMap(ServiceRegistry::decodeOverride));
+                override.flatMap(RegistryReader::decodeOverride));
     }
 
     static Optional<InstanceOverride> decodeOverride(EncodedKeyValue pair) {
