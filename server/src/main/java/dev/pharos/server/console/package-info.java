@@ -6,7 +6,7 @@
  * gateway. Reads don't, so they are authorized and audited here.
  *
  * <p><b>Thread.</b> The event loop of a connection owns its request. Pages are rendered on {@code console-read}, and
- * for open streams on {@code console-streams}.
+ * for open streams on {@code console-streams}. Targets for Prometheus are listed on {@code console-prometheus}.
  *
  * <p><b>May use.</b> {@code console.page}, {@code console.cluster}, {@code auth}, {@code config}, {@code logging},
  * {@code http.exchange}, {@code http.gateway}, {@code peer.client}.
