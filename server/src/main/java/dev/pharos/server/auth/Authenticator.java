@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class Authenticator implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = header("token");
     private static final Metadata.Key<String> AUTHORIZATION = header("authorization");
+    private static final Metadata.Key<String> PROXIED =
+            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
     /** Memory for the logins in progress, also those whose clients have given up: more than 10,000 usual ones. */
@@ -83,9 +85,10 @@ public final class Authenticator implements AutoCloseable {
         String token = Objects.requireNonNullElse(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION), "");
         SocketAddress remote = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         String forwarded = remote instanceof InProcessSocketAddress ? headers.get(JsonGateway.CLIENT_ADDRESS) : null;
+        // A proxy sends this header so that its callers don't get the permissions of its certificate.
         return credentials(
                 token,
-                connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
+                headers.containsKey(PROXIED) ? null : connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
                 () -> forwarded != null ? forwarded : JsonGateway.addressText(remote));
     }
 
