@@ -34,6 +34,11 @@ public final class RpcClient {
         this.auth = new AuthRpc(channel);
     }
 
+    /** Returns the channel below all services, for calls that have no method here. Don't close it. */
+    public ClusterChannel channel() {
+        return channel;
+    }
+
     public KvRpc kv() {
         return kv;
     }

@@ -9,6 +9,7 @@ import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -45,7 +46,7 @@ public final class ClusterChannel implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     static final AuthToken NO_TOKEN = new AuthToken(Optional.empty());
 
@@ -179,6 +180,15 @@ public final class ClusterChannel implements AutoCloseable {
             stream.abort();
         }
         return stream;
+    }
+
+    /** Starts a call for someone else, as a proxy does. Call it on the {@linkplain #eventLoop event loop}. */
+    public <Q, A> ForwardedCall<Q, A> forward(
+            MethodDescriptor<Q, A> method, ForwardedCall.Options options, ClientCall.Listener<A> listener) {
+        sync.ifPresent(MemberSync::start);
+        ForwardedCall<Q, A> call = new ForwardedCall<>(this, method, options, listener);
+        call.start();
+        return call;
     }
 
     /** Logs in now instead of on the first call. Does nothing if no user name and password are configured. */

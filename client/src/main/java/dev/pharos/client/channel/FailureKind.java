@@ -1,6 +1,7 @@
 package dev.pharos.client.channel;
 
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.error.RetryPolicy;
 import io.grpc.Status;
 import java.util.Optional;
 
@@ -27,7 +28,8 @@ enum FailureKind {
     }
 
     static FailureKind of(Status failure, boolean mayHaveArrived) {
-        if (!mayHaveArrived && failure.getCode() == Status.Code.UNAVAILABLE) {
+        // A proxy may also say that it hasn't sent the request.
+        if ((!mayHaveArrived && failure.getCode() == Status.Code.UNAVAILABLE) || RetryPolicy.ONCE.retries(failure)) {
             return RETRYABLE;
         }
         Optional<EtcdError> error = EtcdError.withMessage(failure.getDescription());

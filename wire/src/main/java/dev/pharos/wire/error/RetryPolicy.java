@@ -30,8 +30,10 @@ public enum RetryPolicy {
         }
     };
 
-    private static final Set<String> NEVER_SENT =
-            Set.of("there is no address available", "there is no connection available");
+    /** The failure of a request that was never sent. Clients also repeat writes after it. */
+    public static final Status NO_CONNECTION = Status.UNAVAILABLE.withDescription("there is no connection available");
+
+    private static final Set<String> NEVER_SENT = Set.of("there is no address available", textOf(NO_CONNECTION));
 
     public abstract boolean retries(Status failure);
 
