@@ -2,6 +2,7 @@ package dev.pharos.testservers;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.proxy.ServerProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ final class SharedServerExtension
     private final ServerKind kind;
     private @Nullable Path directory;
     private @Nullable TestServer server;
+    private @Nullable ServerProxy proxy;
 
     SharedServerExtension(ServerKind kind) {
         this.kind = kind;
@@ -45,7 +47,9 @@ final class SharedServerExtension
         if (isInstalled()) {
             Path data = Files.createTempDirectory("pharos-test");
             directory = data;
-            server = kind.start(data);
+            TestServer started = kind.start(data);
+            proxy = ServerProxy.inFrontOf(started.endpoint());
+            server = started.behind(proxy);
         }
     }
 
@@ -61,6 +65,9 @@ final class SharedServerExtension
 
     @Override
     public void afterClassTemplateInvocation(ExtensionContext context) {
+        if (proxy != null) {
+            proxy.close();
+        }
         if (server != null) {
             server.stop();
         }

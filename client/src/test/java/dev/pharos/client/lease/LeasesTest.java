@@ -80,7 +80,7 @@ final class LeasesTest extends ClientTestBase {
     }
 
     private double metric(String name, String label) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.endpoint() + "/metrics"))
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + server.memberEndpoint() + "/metrics"))
                 .build();
         return HTTP.sendAsync(request, BodyHandlers.ofLines())
                 .join()

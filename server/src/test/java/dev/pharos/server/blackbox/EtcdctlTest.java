@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.proxy.ServerProxy;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,22 +25,25 @@ final class EtcdctlTest {
     private Path folder;
 
     private LocalCluster cluster;
+    private ServerProxy proxy;
 
     @BeforeEach
     void start() throws InterruptedException {
         Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "skipped: " + PROGRAM + " is not installed");
         cluster = LocalCluster.start(folder.resolve("data"));
+        proxy = ServerProxy.inFrontOf(cluster.endpoint());
     }
 
     @AfterEach
     void stop() {
         if (cluster != null) {
+            proxy.close();
             cluster.close();
         }
     }
 
     private Program.Result tryCtl(String input, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(PROGRAM.toString(), "--endpoints", cluster.endpoint()));
+        List<String> command = new ArrayList<>(List.of(PROGRAM.toString(), "--endpoints", proxy.endpoint()));
         command.addAll(List.of(arguments));
         return Program.runWithInput(folder, input, command.toArray(new String[0]));
     }
@@ -81,8 +85,7 @@ final class EtcdctlTest {
     void a_watch_shows_the_past() throws IOException, InterruptedException {
         ctl("put", "a", "1");
         ctl("del", "a");
-        Process watch = new ProcessBuilder(
-                        PROGRAM.toString(), "--endpoints", cluster.endpoint(), "watch", "--rev=2", "a")
+        Process watch = new ProcessBuilder(PROGRAM.toString(), "--endpoints", proxy.endpoint(), "watch", "--rev=2", "a")
                 .redirectErrorStream(true)
                 .start();
         try (var lines = watch.inputReader()) {
@@ -109,10 +112,10 @@ final class EtcdctlTest {
     @Test
     void the_cluster_shows_itself_healthy() throws IOException, InterruptedException {
         assertThat(ctl("member", "list")).contains(", started, default, ");
-        assertThat(ctl("endpoint", "status")).contains(cluster.endpoint());
+        assertThat(ctl("endpoint", "status")).contains(proxy.endpoint());
         assertThat(tryCtl("", "endpoint", "health").err() + ctl("endpoint", "health"))
                 .contains("is healthy");
-        assertThat(ctl("endpoint", "hashkv")).contains(cluster.endpoint());
+        assertThat(ctl("endpoint", "hashkv")).contains(proxy.endpoint());
         assertThat(ctl("alarm", "list")).isEmpty();
     }
 
@@ -135,15 +138,15 @@ final class EtcdctlTest {
         Process mirror = new ProcessBuilder(
                         PROGRAM.toString(),
                         "--endpoints",
-                        cluster.endpoint(),
+                        proxy.endpoint(),
                         "make-mirror",
                         "--prefix=from/",
                         "--dest-prefix=to/",
-                        cluster.endpoint())
+                        proxy.endpoint())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("mirror").toFile())
                 .start();
-        try (Connection connection = Connection.to(cluster.endpoint());
+        try (Connection connection = Connection.to(proxy.endpoint());
                 WatchRecorder watch = WatchRecorder.open(connection)) {
             watch.create(WatchCreateRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("to/a"))
@@ -158,7 +161,7 @@ final class EtcdctlTest {
     void locks_and_elections_work() throws IOException, InterruptedException {
         assertThat(ctl("lock", "mutex", "echo", "held")).isEqualTo("held\n");
         Process candidate = new ProcessBuilder(
-                        PROGRAM.toString(), "--endpoints", cluster.endpoint(), "elect", "race", "me")
+                        PROGRAM.toString(), "--endpoints", proxy.endpoint(), "elect", "race", "me")
                 .redirectErrorStream(true)
                 .start();
         try (var lines = candidate.inputReader()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.proxy.ServerProxy;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
@@ -41,17 +42,20 @@ final class JetcdTest {
     private static final int TIMEOUT_SECONDS = 30;
 
     private LocalCluster cluster;
+    private ServerProxy proxy;
     private Client client;
 
     @BeforeEach
     void start(@TempDir Path folder) throws InterruptedException {
         cluster = LocalCluster.start(folder);
-        client = Client.builder().endpoints(cluster.clientUrl()).build();
+        proxy = ServerProxy.inFrontOf(cluster.endpoint());
+        client = Client.builder().endpoints("http://" + proxy.endpoint()).build();
     }
 
     @AfterEach
     void stop() {
         client.close();
+        proxy.close();
         cluster.close();
     }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.blackbox.WatchRecorder;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.proxy.ServerProxy;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -27,11 +28,13 @@ final class SingleMember implements AutoCloseable {
     static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
 
     private final LocalCluster cluster;
+    private final ServerProxy proxy;
     final Connection connection;
 
     private SingleMember(LocalCluster cluster) {
         this.cluster = cluster;
-        this.connection = Connection.to(cluster.endpoint());
+        this.proxy = ServerProxy.inFrontOf(cluster.endpoint());
+        this.connection = Connection.to(proxy.endpoint());
     }
 
     /** Starts a server with a short election timeout, so that each test can have its own. */
@@ -124,12 +127,14 @@ final class SingleMember implements AutoCloseable {
 
     /** Stops the server but keeps the connection, so that a test can see how its streams end. */
     void stopServer() {
+        proxy.close();
         cluster.close();
     }
 
     @Override
     public void close() {
         connection.close();
+        proxy.close();
         cluster.close();
     }
 }

@@ -6,6 +6,7 @@ class TestkitArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.testkit")
             .allow("architecture")
             .allow("dns")
+            .allow("proxy")
             .allow("tls")
             .allow("etcd")
             .allow("history")
