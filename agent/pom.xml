@@ -13,7 +13,11 @@
   <artifactId>pharos-agent</artifactId>
 
   <name>Pharos Agent</name>
-  <description>A process for each machine: DNS for services, and registration for programs that cannot register.</description>
+  <description>A process for each machine: an etcd endpoint, DNS for services, and registration for other programs.</description>
+
+  <properties>
+    <safety.phase>test</safety.phase>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -34,6 +38,10 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
@@ -83,6 +91,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-suite</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -91,6 +109,16 @@
 
   <build>
     <plugins>
+      <!-- ThroughTheAgentTest runs tests of these modules. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <additionalClasspathElements>
+            <element>${project.basedir}/../server/target/test-classes</element>
+            <element>${project.basedir}/../client/target/test-classes</element>
+          </additionalClasspathElements>
+        </configuration>
+      </plugin>
       <!-- The folder that bin/pharos-agent starts from. The manifest of our jar lists the others. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -6,6 +6,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -21,20 +22,33 @@ public final class AgentMain {
         // The JDK's HTTP server would wait for slow clients forever. These are seconds.
         setDefault("sun.net.httpserver.maxReqTime", "10");
         setDefault("sun.net.httpserver.maxRspTime", "10");
-        AgentOptions options = new AgentOptions();
-        CommandLine commandLine = options.commandLine();
         try {
-            commandLine.parseArgs(arguments);
-            if (options.wantsHelp) {
+            CommandLine commandLine = AgentCommand.parse(List.of(arguments));
+            if (commandLine.isUsageHelpRequested()) {
                 exit(0, FileDescriptor.out, commandLine.getUsageMessage().stripTrailing());
             }
-            NodeAgent agent = NodeAgent.start(options);
+            AgentParts agent = commandLine.<AgentCommand>getCommand().start();
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
+            notifySystemd();
             new CountDownLatch(1).await();
         } catch (ParameterException | IllegalArgumentException invalid) {
             exit(2, FileDescriptor.err, "pharos-agent: " + invalid.getMessage() + "\n--help lists the options.");
         } catch (IOException failure) {
             exit(1, FileDescriptor.err, "pharos-agent: " + failure.getMessage());
+        }
+    }
+
+    /**
+     * For units with {@code Type=notify}. Java can't send the datagram itself, so they need {@code NotifyAccess=all}.
+     */
+    private static void notifySystemd() {
+        if (System.getenv("NOTIFY_SOCKET") != null) {
+            try {
+                new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
+            } catch (IOException failure) {
+                AgentParts.LOG.log(
+                        System.Logger.Level.WARNING, "systemd isn''t told of the start: {0}", failure.getMessage());
+            }
         }
     }
 

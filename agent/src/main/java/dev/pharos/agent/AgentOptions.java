@@ -1,68 +1,27 @@
 package dev.pharos.agent;
 
 import dev.pharos.agent.dns.DnsOptions;
-import dev.pharos.agent.dns.DnsRecords;
-import dev.pharos.client.Client;
-import dev.pharos.wire.text.GoDuration;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
 /** The command line of the agent. */
 @Command(
         name = "pharos-agent",
-        sortOptions = false,
-        showDefaultValues = true,
-        usageHelpAutoWidth = true,
-        abbreviateSynopsis = true,
-        description =
-                "Answers DNS questions about services, and registers the programs of this machine; see docs/agent.md.")
-final class AgentOptions {
-    private static final Pattern ADDRESS = Pattern.compile("(?:\\[?(.*?)]?:)?(\\d{1,5})");
-
-    @Option(
-            names = "--endpoints",
-            paramLabel = "URLS",
-            defaultValue = "${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}",
-            description = "members of the cluster, separated by commas; or ETCDCTL_ENDPOINTS")
-    String endpoints = "";
-
-    @Option(names = "--user", paramLabel = "NAME", description = "user that logs in; or ETCDCTL_USER")
-    @Nullable
-    String user;
-
-    @Option(
-            names = "--password-file",
-            paramLabel = "FILE",
-            description = "file with its password; or ETCDCTL_PASSWORD_FILE")
-    @Nullable
-    String passwordFile;
-
-    @Option(names = "--cacert", paramLabel = "FILE", description = "CA certificates of the members; or ETCDCTL_CACERT")
-    @Nullable
-    String caCertificates;
-
-    @Option(names = "--cert", paramLabel = "FILE", description = "certificate of the agent; or ETCDCTL_CERT")
-    @Nullable
-    String certificate;
-
-    @Option(names = "--key", paramLabel = "FILE", description = "key of that certificate; or ETCDCTL_KEY")
-    @Nullable
-    String key;
+        description = {
+            "Serves the etcd API and DNS to the programs of this machine, and registers them; see docs/agent.md.",
+            "\"pharos-agent grpc-proxy start\" and \"pharos-agent gateway start\" replace those commands of etcd."
+        })
+final class AgentOptions implements AgentCommand {
+    @Mixin
+    final ClusterFlags cluster = new ClusterFlags();
 
     @Option(names = "--folder", paramLabel = "NAME", description = "first part of the registry's keys")
     String folder = "discovery";
@@ -163,64 +122,15 @@ final class AgentOptions {
     @Option(names = "--skydns-path", paramLabel = "PREFIX", description = "first part of those keys")
     String skyDnsPath = "/skydns";
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "show this help")
-    boolean wantsHelp;
+    @Mixin
+    final EndpointFlags endpoint = new EndpointFlags();
 
-    CommandLine commandLine() {
-        return new CommandLine(this)
-                .registerConverter(Duration.class, AgentOptions::parseDuration)
-                .registerConverter(
-                        Name.class,
-                        text -> DnsRecords.parseName(text)
-                                .filter(name -> !name.equals(Name.root))
-                                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is not a domain")));
-    }
-
-    private static Duration parseDuration(String text) {
-        try {
-            Duration duration = GoDuration.parse(text);
-            if (!duration.isNegative() && duration.toSeconds() <= Integer.MAX_VALUE) {
-                return duration;
-            }
-        } catch (IllegalArgumentException malformed) {
-            // The message below also fits this case.
-        }
-        throw new TypeConversionException("\"" + text + "\" is not a duration such as 0s, 30s or 24h");
-    }
-
-    /** Returns the address of a flag; empty for {@code off}. A port alone is on loopback. */
-    static Optional<InetSocketAddress> parseAddress(String flag, String text) {
-        if (text.equals("off")) {
-            return Optional.empty();
-        }
-        Matcher parts = ADDRESS.matcher(text);
-        int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
-        if (port < 1 || port > 65_535) {
-            throw new IllegalArgumentException(flag + " must be HOST:PORT or off, not \"" + text + "\"");
-        }
-        try {
-            return Optional.of(new InetSocketAddress(InetAddress.getAllByName(parts.group(1))[0], port));
-        } catch (IOException unknown) {
-            throw new IllegalArgumentException(flag + " has an unknown host: " + unknown.getMessage(), unknown);
-        }
+    @Override
+    public AgentParts start() throws IOException {
+        return NodeAgent.start(this);
     }
 
     DnsOptions dns() {
         return new DnsOptions(ttl, negativeTtl, maxStale, answerLimit, isOnlyPassing);
-    }
-
-    /** Creates a client of a cluster. Flags take precedence over the variables of {@code etcdctl}. */
-    Client connect(String urls) {
-        Map<String, String> settings = new HashMap<>(System.getenv());
-        settings.put("ETCDCTL_ENDPOINTS", urls);
-        settings.compute("ETCDCTL_USER", (name, variable) -> user == null ? variable : user);
-        settings.compute("ETCDCTL_PASSWORD_FILE", (name, variable) -> passwordFile == null ? variable : passwordFile);
-        settings.compute("ETCDCTL_CACERT", (name, variable) -> caCertificates == null ? variable : caCertificates);
-        settings.compute("ETCDCTL_CERT", (name, variable) -> certificate == null ? variable : certificate);
-        settings.compute("ETCDCTL_KEY", (name, variable) -> key == null ? variable : key);
-        return Client.builder().environment(settings).build();
     }
 }

@@ -10,6 +10,7 @@ import dev.pharos.agent.dns.ServiceZone;
 import dev.pharos.agent.dns.SkyDnsPublisher;
 import dev.pharos.agent.dns.SkyDnsZone;
 import dev.pharos.agent.http.AgentApi;
+import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
@@ -21,7 +22,6 @@ import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.discovery.model.InstanceAttributes;
 import dev.pharos.recipes.cache.PrefixCache;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,9 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,8 +49,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.xbill.DNS.Name;
 
-/** A running agent. It starts without the cluster, and serves until it is closed. */
-final class NodeAgent implements AutoCloseable {
+/** Assembles the agent from its options. It starts without the cluster. */
+final class NodeAgent {
     private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
     private static final int DEREGISTERING_THREADS = 4;
     private static final int CONFIRM_SECONDS = 5;
@@ -62,42 +60,31 @@ final class NodeAgent implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
 
-    /** Newest first. */
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final AgentParts parts = new AgentParts();
 
     private NodeAgent(AgentOptions options) {
         this.options = options;
         this.keys = new DiscoveryKeys(options.folder);
     }
 
-    /**
-     * Starts an agent. If that fails, nothing is left running.
-     *
-     * @throws IOException if a folder or an address can't be used; the message says what to do
-     * @throws IllegalArgumentException if an option is invalid
-     */
-    static NodeAgent start(AgentOptions options) throws IOException {
+    /** Starts an agent, as {@link AgentCommand#start} describes. */
+    static AgentParts start(AgentOptions options) throws IOException {
         NodeAgent agent = new NodeAgent(options);
-        try {
-            agent.open();
-            return agent;
-        } catch (IOException | RuntimeException failure) {
-            agent.close();
-            throw failure;
-        }
+        agent.parts.start(agent::open);
+        return agent.parts;
     }
 
-    private <T extends AutoCloseable> T own(T resource) {
-        resources.push(resource);
-        return resource;
+    private <T extends AutoCloseable> T own(T part) {
+        return parts.own(part);
     }
 
     private void open() throws IOException {
-        Optional<InetSocketAddress> dnsAddress = AgentOptions.parseAddress("--dns-addr", options.dnsAddress);
-        Optional<InetSocketAddress> httpAddress = AgentOptions.parseAddress("--http-addr", options.httpAddress);
+        Optional<InetSocketAddress> dnsAddress = AgentParts.parseAddress("--dns-addr", options.dnsAddress);
+        String urls = options.cluster.members.urls();
         own(timer::shutdown);
         lockDataDir();
-        Client client = own(options.connect(options.endpoints));
+        Optional<EtcdProxy> proxy = openEndpoint(urls);
+        Client client = own(options.cluster.connect(urls));
         ServiceCatalog catalog = openCatalog(client, options.datacenter);
         ServiceIndex index = own(new ServiceIndex(catalog));
         List<DnsZone> zones = new ArrayList<>(serviceZones(index));
@@ -122,17 +109,17 @@ final class NodeAgent implements AutoCloseable {
                 own(new ServiceDefinitionFolder(savedDir(), defaults(host, Commands.REFUSED), discovery, background));
         saved.scan();
 
-        listen("DNS", "--dns-addr", dnsAddress, address -> new DnsServer(address, responder));
-        listen(
+        parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
+        parts.listen(
                 "HTTP",
                 "--http-addr",
-                httpAddress,
-                address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, responder)));
+                options.httpAddress,
+                address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, responder, proxy)));
         Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
                 "ready: following {0}, and registering the services in {1} as {2}",
-                options.endpoints,
+                urls,
                 options.servicesDir,
                 host);
     }
@@ -199,7 +186,7 @@ final class NodeAgent implements AutoCloseable {
                     }
                     indexes.put(
                             name.toLowerCase(Locale.ROOT),
-                            own(new ServiceIndex(openCatalog(own(options.connect(urls)), name))));
+                            own(new ServiceIndex(openCatalog(own(options.cluster.connect(urls)), name))));
                 });
         return options.domains.stream()
                 .<DnsZone>map(domain -> new ServiceZone(domain, indexes, options.dns()))
@@ -229,48 +216,24 @@ final class NodeAgent implements AutoCloseable {
     private ServiceDefinition.Defaults defaults(String host, Commands commands) {
         InstanceAttributes attributes = InstanceAttributes.EMPTY
                 .withZone(Objects.requireNonNullElse(options.zone, ""))
-                .with(ServiceIndex.NODE, options.node != null ? options.node : hostName());
+                .with(ServiceIndex.NODE, options.node != null ? options.node : AgentParts.hostName());
         return new ServiceDefinition.Defaults(host, attributes, commands);
     }
 
-    /** Asks the kernel, because Java would ask DNS, which may be this very agent. */
-    private static String hostName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException notLinux) {
-            return "localhost";
+    /** A certificate may be all that protects a cluster, so it isn't lent to every program without being asked to. */
+    private Optional<EtcdProxy> openEndpoint(String urls) throws IOException {
+        String address = options.endpoint.address;
+        if (address == null && options.cluster.hasCertificate()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the etcd endpoint is off, because it would let every local program connect with the certificate"
+                            + " of the agent; to allow that, add --listen-addr " + EndpointFlags.DEFAULT_ADDRESS);
+            return Optional.empty();
         }
-    }
-
-    private interface Listener {
-        AutoCloseable open(InetSocketAddress address) throws IOException;
-    }
-
-    private void listen(String protocol, String flag, Optional<InetSocketAddress> address, Listener listener)
-            throws IOException {
-        if (address.isEmpty()) {
-            return;
-        }
-        String text = NetUtil.toSocketAddressString(address.get());
-        try {
-            own(listener.open(address.get()));
-        } catch (IOException unusable) {
-            throw new IOException(
-                    "can't serve " + protocol + " at " + text + " (" + unusable.getMessage() + "); choose another "
-                            + flag,
-                    unusable);
-        }
-        LOG.log(System.Logger.Level.INFO, "serving {0} at {1}", protocol, text);
-    }
-
-    @Override
-    public void close() {
-        while (!resources.isEmpty()) {
-            try {
-                resources.pop().close();
-            } catch (Exception failure) {
-                LOG.log(System.Logger.Level.WARNING, "a part of the agent didn't stop cleanly", failure);
-            }
-        }
+        address = Objects.requireNonNullElse(address, EndpointFlags.DEFAULT_ADDRESS);
+        return address.equals("off")
+                ? Optional.empty()
+                : Optional.of(
+                        parts.openEndpoint(options.endpoint, address, options.cluster.connect(urls), options.dataDir));
     }
 }

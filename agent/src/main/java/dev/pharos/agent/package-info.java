@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> The program {@code pharos-agent}: its options, and {@link dev.pharos.agent.NodeAgent}, which
- * assembles it.
+ * <b>What lives here.</b> The program {@code pharos-agent}: its commands, their options, and {@link
+ * dev.pharos.agent.NodeAgent}, which assembles it.
  *
  * <p><b>Where it stands.</b> On top. It knows the cluster only through the client, so it also works with etcd.
  *

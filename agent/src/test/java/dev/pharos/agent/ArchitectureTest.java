@@ -8,8 +8,13 @@ final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.agent")
             .allow("dns")
             .allow("registration")
-            .allow("http", "dns", "registration")
-            .allow(PackageMap.ENTRANCE, "dns", "registration", "http");
+            .allow("relay")
+            .allow("listen")
+            .allow("view", "relay")
+            .allow("watch", "relay")
+            .allow("proxy", "relay", "listen", "view", "watch")
+            .allow("http", "dns", "registration", "proxy")
+            .allow(PackageMap.ENTRANCE, "dns", "registration", "listen", "proxy", "http");
 
     @Test
     void the_agent_follows_the_architecture_rules() {

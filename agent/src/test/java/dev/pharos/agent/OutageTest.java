@@ -30,7 +30,7 @@ class OutageTest {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {
             client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{p:1}}");
-            NodeAgent first = agent.start(cluster.endpoint());
+            AgentParts first = agent.start(cluster.endpoint());
             try (first) {
                 agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
                 Instant end = Instant.now().plusSeconds(17);
@@ -55,7 +55,7 @@ class OutageTest {
             }
             checkRestartsWithoutCluster(agent, cluster.endpoint());
 
-            NodeAgent last = agent.start(cluster.endpoint());
+            AgentParts last = agent.start(cluster.endpoint());
             try (last) {
                 cluster.member(0).start();
                 TestAgent.await(() -> client.kv().put("discovery/orders/instances/b", "{host:'10.0.0.2',ports:{p:1}}"));
@@ -67,19 +67,19 @@ class OutageTest {
     }
 
     private static void checkRestartsWithoutCluster(TestAgent agent, String endpoint) throws IOException {
-        NodeAgent fromDisk = agent.start(endpoint);
+        AgentParts fromDisk = agent.start(endpoint);
         try (fromDisk) {
             agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
             assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered");
         }
-        NodeAgent strict = agent.start(endpoint, "--dns-max-stale=15s");
+        AgentParts strict = agent.start(endpoint, "--dns-max-stale=15s");
         try (strict) {
             TestAgent.await(
                     () -> assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered"));
             assertThat(agent.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
         }
         TestAgent fresh = TestAgent.in(agent.folder().resolve("fresh"));
-        NodeAgent withoutCopy = fresh.start(endpoint);
+        AgentParts withoutCopy = fresh.start(endpoint);
         try (withoutCopy) {
             assertThat(explanation(fresh.ask(NAME, Type.A))).contains("has not answered yet");
             assertThat(fresh.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");

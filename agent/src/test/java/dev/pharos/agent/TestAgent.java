@@ -37,13 +37,13 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /** The folders and ports of an agent, which can be started in this JVM or as a process, and a client of both ports. */
-record TestAgent(Path folder, int dnsPort, int httpPort) {
+record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     static TestAgent in(Path folder) throws IOException {
         Files.createDirectories(folder.resolve("services.d"));
-        return new TestAgent(folder, freePort(), freePort());
+        return new TestAgent(folder, freePort(), freePort(), freePort());
     }
 
     /** Below the ports of outgoing connections, and apart from those of the test servers. */
@@ -67,6 +67,7 @@ record TestAgent(Path folder, int dnsPort, int httpPort) {
         return Stream.concat(
                         Stream.of(
                                 "--endpoints=" + endpoint,
+                                "--listen-addr=" + etcdPort,
                                 "--dns-addr=" + dnsPort,
                                 "--http-addr=" + httpPort,
                                 "--data-dir=" + folder.resolve("data"),
@@ -77,10 +78,10 @@ record TestAgent(Path folder, int dnsPort, int httpPort) {
                 .toList();
     }
 
-    NodeAgent start(String endpoint, String... flags) throws IOException {
-        AgentOptions options = new AgentOptions();
-        options.commandLine().parseArgs(arguments(endpoint, flags).toArray(String[]::new));
-        return NodeAgent.start(options);
+    AgentParts start(String endpoint, String... flags) throws IOException {
+        return AgentCommand.parse(arguments(endpoint, flags))
+                .<AgentCommand>getCommand()
+                .start();
     }
 
     Process startProcess(String endpoint, String... flags) throws IOException {

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
+import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.discovery.model.InstanceAttributes;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -32,6 +34,7 @@ public final class AgentApi implements AutoCloseable {
     private static final String SERVICES = "/v1/services";
     private static final Pattern LOCAL_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
     private static final int THREADS = 4;
+    private static final int METRICS_SECONDS = 5;
     private static final int MAX_WAITING_REQUESTS = 256;
 
     private final Sources sources;
@@ -52,7 +55,11 @@ public final class AgentApi implements AutoCloseable {
      * @param index the services of this agent's own datacenter
      */
     public record Sources(
-            ServiceDefinitionFolder files, ServiceDefinitionFolder saved, ServiceIndex index, DnsResponder dns) {}
+            ServiceDefinitionFolder files,
+            ServiceDefinitionFolder saved,
+            ServiceIndex index,
+            DnsResponder dns,
+            Optional<EtcdProxy> proxy) {}
 
     private record Reply(int status, String contentType, String body) {
         static Reply text(int status, String line) {
@@ -184,6 +191,10 @@ public final class AgentApi implements AutoCloseable {
         lines.addAll(List.of(
                 "# TYPE pharos_agent_definitions_with_problems gauge",
                 "pharos_agent_definitions_with_problems " + troubled));
+        sources.proxy()
+                .ifPresent(proxy -> lines.addAll(proxy.metrics()
+                        .completeOnTimeout(List.of(), METRICS_SECONDS, TimeUnit.SECONDS)
+                        .join()));
         return Reply.text(200, String.join("\n", lines));
     }
 

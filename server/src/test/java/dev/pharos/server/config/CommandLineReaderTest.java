@@ -96,7 +96,8 @@ class CommandLineReaderTest {
     void the_subcommands_of_etcd_are_refused() {
         ConfigResult.Failure failure = TestConfigReader.refused("gateway", "start");
         assertThat(failure.exitCode()).isEqualTo(1);
-        assertThat(TestConfigReader.messages(failure.notices())).containsExactly("gateway is not supported yet");
+        assertThat(TestConfigReader.messages(failure.notices()))
+                .containsExactly("gateway is a command of bin/pharos-agent");
     }
 
     @Test

@@ -1,0 +1,163 @@
+package dev.pharos.agent;
+
+import dev.pharos.agent.dns.DnsRecords;
+import dev.pharos.agent.listen.TcpGateway;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.dns.SrvRecord;
+import dev.pharos.wire.text.GoDuration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.Name;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** What a command line starts: the whole agent, or a replacement for one of etcd's two proxies. */
+interface AgentCommand {
+    /**
+     * Starts to serve, until the result is closed. If that fails, nothing is left running.
+     *
+     * @throws IOException if a folder or an address can't be used; the message says what to do
+     * @throws IllegalArgumentException if an option is invalid
+     */
+    AgentParts start() throws IOException;
+
+    /**
+     * Parses a command line. {@link CommandLine#getCommand} of the result is an {@code AgentCommand}.
+     *
+     * @throws CommandLine.ParameterException if it is invalid
+     */
+    static CommandLine parse(List<String> arguments) {
+        AgentCommand command = switch (arguments.isEmpty() ? "" : arguments.get(0)) {
+            case "grpc-proxy" -> new GrpcProxy();
+            case "gateway" -> new Gateway();
+            default -> new AgentOptions();
+        };
+        CommandLine commandLine = new CommandLine(command)
+                .setOverwrittenOptionsAllowed(true)
+                .setUsageHelpAutoWidth(true)
+                .registerConverter(Duration.class, AgentCommand::parseDuration)
+                .registerConverter(Name.class, AgentCommand::parseDomain);
+        commandLine
+                .getCommandSpec()
+                .usageMessage()
+                .sortOptions(false)
+                .showDefaultValues(true)
+                .abbreviateSynopsis(true);
+        commandLine
+                .getCommandSpec()
+                .addOption(OptionSpec.builder("-h", "--help")
+                        .usageHelp(true)
+                        .description("show this help")
+                        .build());
+        List<String> flags = arguments;
+        if (!(command instanceof AgentOptions)) {
+            boolean isStart = arguments.size() > 1 && arguments.get(1).equals("start");
+            // Like etcd, it shows its usage if the word "start" is missing.
+            flags = isStart ? arguments.subList(2, arguments.size()) : arguments.subList(1, arguments.size());
+            if (!isStart && !flags.equals(List.of("-h")) && !flags.equals(List.of("--help")) && !flags.isEmpty()) {
+                throw new IllegalArgumentException("write \"" + arguments.get(0) + " start\" before the flags");
+            }
+            flags = isStart ? flags : List.of("--help");
+        }
+        commandLine.parseArgs(flags.toArray(String[]::new));
+        return commandLine;
+    }
+
+    private static Name parseDomain(String text) {
+        return DnsRecords.parseName(text)
+                .filter(name -> !name.equals(Name.root))
+                .orElseThrow(() -> new TypeConversionException("\"" + text + "\" is not a domain"));
+    }
+
+    private static Duration parseDuration(String text) {
+        try {
+            Duration duration = GoDuration.parse(text);
+            if (!duration.isNegative() && duration.toSeconds() <= Integer.MAX_VALUE) {
+                return duration;
+            }
+        } catch (IllegalArgumentException malformed) {
+            // The message below also fits this case.
+        }
+        throw new TypeConversionException("\"" + text + "\" is not a duration such as 0s, 30s or 24h");
+    }
+
+    /** Only the etcd endpoint. Like etcd's proxy, it answers member lists with its own address. */
+    @Command(
+            name = "pharos-agent grpc-proxy start",
+            description = "Serves the etcd API in front of a cluster; see docs/agent-etcd.md.")
+    final class GrpcProxy implements AgentCommand {
+        @Mixin
+        final ClusterFlags cluster = new ClusterFlags();
+
+        @Mixin
+        final EndpointFlags endpoint = new EndpointFlags();
+
+        @Option(names = "--data-dir", paramLabel = "DIR", description = "keeps the certificate of --auto-tls")
+        Path dataDir = Path.of("default.proxy");
+
+        @Override
+        public AgentParts start() throws IOException {
+            String address = Objects.requireNonNullElse(endpoint.address, EndpointFlags.DEFAULT_ADDRESS);
+            endpoint.advertisedUrl = EndpointFlags.given(endpoint.advertisedUrl).orElse(address);
+            AgentParts parts = new AgentParts();
+            parts.start(() -> {
+                parts.openEndpoint(endpoint, address, cluster.connect(cluster.members.urls()), dataDir);
+                AgentParts.LOG.log(System.Logger.Level.INFO, "started gRPC proxy at {0}", address);
+            });
+            return parts;
+        }
+    }
+
+    /** A forwarder of TCP connections. */
+    @Command(
+            name = "pharos-agent gateway start",
+            description = "Forwards TCP connections to the members; see docs/agent-etcd.md.")
+    final class Gateway implements AgentCommand {
+        @Mixin
+        final ClusterFlags.Members members = new ClusterFlags.Members();
+
+        @Option(names = "--listen-addr", paramLabel = "HOST:PORT", description = "address for clients")
+        String address = EndpointFlags.DEFAULT_ADDRESS;
+
+        @Option(
+                names = "--retry-delay",
+                paramLabel = "TIME",
+                defaultValue = "1m",
+                description = "how long to avoid a member that failed")
+        Duration retryDelay = Duration.ZERO;
+
+        @Option(names = "--trusted-ca-file", hidden = true)
+        @Nullable
+        String authorities;
+
+        @Override
+        public AgentParts start() throws IOException {
+            if (EndpointFlags.given(authorities).isPresent()) {
+                AgentParts.LOG.log(
+                        System.Logger.Level.WARNING,
+                        "--trusted-ca-file has no effect; the clients check the members' certificates");
+            }
+            List<SrvRecord> targets = members.find().stream()
+                    .map(member -> {
+                        Endpoint endpoint = Endpoint.parse(member.url());
+                        if (endpoint.path().isPresent()) {
+                            throw new IllegalArgumentException("the gateway needs HOST:PORT, not " + endpoint);
+                        }
+                        return new SrvRecord(member.priority(), member.weight(), endpoint.port(), endpoint.host());
+                    })
+                    .toList();
+            AgentParts parts = new AgentParts();
+            parts.start(() -> parts.listen(
+                    "TCP", "--listen-addr", address, socket -> new TcpGateway(socket, targets, retryDelay)));
+            return parts;
+        }
+    }
+}

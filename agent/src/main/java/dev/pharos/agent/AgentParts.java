@@ -1,0 +1,145 @@
+package dev.pharos.agent;
+
+import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.proxy.EtcdProxy;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.Endpoint;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The listeners and other parts of a running program. It closes them in the reverse order of their start. */
+final class AgentParts implements AutoCloseable {
+    static final System.Logger LOG = System.getLogger(AgentParts.class.getName());
+    private static final Pattern ADDRESS = Pattern.compile("(?:\\[?(.*?)]?:)?(\\d{1,5})");
+
+    interface Startup {
+        void run() throws IOException;
+    }
+
+    interface Listener {
+        AutoCloseable open(InetSocketAddress address) throws IOException;
+    }
+
+    /** Newest first. */
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
+    /** Runs a start-up, and closes its parts if it fails. */
+    void start(Startup startup) throws IOException {
+        try {
+            startup.run();
+        } catch (IOException | RuntimeException failure) {
+            close();
+            throw failure;
+        }
+    }
+
+    <T extends AutoCloseable> T own(T part) {
+        parts.push(part);
+        return part;
+    }
+
+    /**
+     * Returns the address of a flag; empty for {@code off}. A port alone is on loopback, and {@code :PORT} everywhere.
+     */
+    static Optional<InetSocketAddress> parseAddress(String flag, String text) {
+        if (text.equals("off")) {
+            return Optional.empty();
+        }
+        Matcher parts = ADDRESS.matcher(text);
+        int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
+        if (port < 1 || port > 65_535) {
+            throw new IllegalArgumentException(flag + " must be HOST:PORT or off, not \"" + text + "\"");
+        }
+        try {
+            return Optional.of(
+                    "".equals(parts.group(1))
+                            ? new InetSocketAddress(port)
+                            : new InetSocketAddress(InetAddress.getAllByName(parts.group(1))[0], port));
+        } catch (IOException unknown) {
+            throw new IllegalArgumentException(flag + " has an unknown host: " + unknown.getMessage(), unknown);
+        }
+    }
+
+    /** Opens a listener at the address of a flag, unless that is {@code off}. */
+    void listen(String protocol, String flag, String value, Listener listener) throws IOException {
+        Optional<InetSocketAddress> address = parseAddress(flag, value);
+        if (address.isEmpty()) {
+            return;
+        }
+        String text = NetUtil.toSocketAddressString(address.get());
+        try {
+            own(listener.open(address.get()));
+        } catch (IOException unusable) {
+            throw new IOException(
+                    "can't serve " + protocol + " at " + text + " (" + unusable.getMessage() + "); choose another "
+                            + flag,
+                    unusable);
+        }
+        LOG.log(Level.INFO, "serving {0} at {1}", protocol, text);
+    }
+
+    /**
+     * Opens the etcd endpoint.
+     *
+     * @param client becomes a part; nothing else should use it, because the endpoint runs on its event loop
+     */
+    EtcdProxy openEndpoint(EndpointFlags flags, String address, Client client, Path dataDir) throws IOException {
+        own(client);
+        InetSocketAddress socket = parseAddress("--listen-addr", address)
+                .orElseThrow(() -> new IllegalArgumentException("with --listen-addr off, there is nothing to serve"));
+        for (Endpoint member : client.endpoints()) {
+            String host = member.host().equals("localhost") ? "127.0.0.1" : member.host();
+            boolean isOwnHost = host.equals(socket.getAddress().getHostAddress())
+                    || (host.equals("127.0.0.1") && socket.getAddress().isAnyLocalAddress());
+            if (member.path().isEmpty() && member.port() == socket.getPort() && isOwnHost) {
+                throw new IllegalArgumentException("the agent would forward to itself at " + member
+                        + "; set --endpoints to the members, which ETCDCTL_ENDPOINTS does if the flag is missing");
+            }
+        }
+        Optional<ProxyTls> tls = flags.tls(dataDir, socket);
+        flags.ignoredFlags().forEach(line -> LOG.log(Level.WARNING, line));
+        EtcdProxy proxy = own(new EtcdProxy(client, flags.proxy(hostName(), address)));
+        listen("the etcd API", "--listen-addr", address, same -> proxy.listen(flags.listener(socket, tls)));
+        String metricsUrl = EndpointFlags.given(flags.metricsUrl).orElse("off");
+        boolean isSecure = metricsUrl.startsWith("https://");
+        if (isSecure && tls.isEmpty()) {
+            throw new IllegalArgumentException("--metrics-addr with https:// needs --cert-file and --key-file");
+        }
+        listen(
+                "/health and /metrics",
+                "--metrics-addr",
+                metricsUrl.replaceFirst("^https?://", ""),
+                metrics -> proxy.listenForMonitoring(metrics, isSecure ? tls : Optional.empty()));
+        return proxy;
+    }
+
+    /** Asks the kernel, because Java would ask DNS, which may be this very agent. */
+    static String hostName() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException notLinux) {
+            return "localhost";
+        }
+    }
+
+    @Override
+    public void close() {
+        while (!parts.isEmpty()) {
+            try {
+                parts.pop().close();
+            } catch (Exception failure) {
+                LOG.log(Level.WARNING, "a part of the agent didn't stop cleanly", failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package dev.pharos.agent.proxy;
+
+import dev.pharos.agent.listen.MonitoringPages;
+import dev.pharos.agent.listen.ProxyListener;
+import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.relay.Caller;
+import dev.pharos.agent.relay.LocalCall;
+import dev.pharos.agent.relay.ReadProbes;
+import dev.pharos.agent.relay.ReadProbes.Consistency;
+import dev.pharos.agent.relay.ReadProbes.Probe;
+import dev.pharos.agent.relay.Upstream;
+import dev.pharos.agent.view.ViewReads;
+import dev.pharos.agent.watch.SharedWatches;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Namespace;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import io.grpc.Context;
+import io.grpc.Grpc;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An etcd endpoint in front of a cluster. Callers have their own permissions, never those of the agent. Its public
+ * methods are thread-safe.
+ */
+public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(EtcdProxy.class.getName());
+    private static final int MAX_OPEN_CALLS = 50_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Probe HEALTH =
+            Probe.of(Caller.ANONYMOUS, KeyRange.single(Bytes.fromUtf8("health")), Consistency.LINEARIZABLE);
+
+    /**
+     * What the endpoint does.
+     *
+     * @param followed prefixes that get a view, as callers name them
+     * @param maxViewBytes of each view
+     * @param members how it appears in member lists; empty to list the cluster's members
+     */
+    public record Options(
+            List<Bytes> followed,
+            long maxViewBytes,
+            Namespace namespace,
+            Optional<ProxyMembers.Options> members,
+            Level callLogLevel) {}
+
+    private final Options options;
+    private final Upstream upstream;
+    private final ReadProbes probes;
+    private final ViewReads views;
+    private final SharedWatches watches;
+    private final SharedRenewals renewals;
+    private final @Nullable ProxyMembers members;
+    private final Map<LocalCall, EtcdMethod> openCalls = new HashMap<>();
+    private long startedCalls;
+
+    /** Starts to load the views. The client must stay open until this is closed. */
+    public EtcdProxy(Client client, Options options) {
+        List<Bytes> followed =
+                options.followed().stream().map(options.namespace()::addPrefix).toList();
+        this.options = options;
+        this.upstream = new Upstream(client.rpc().channel());
+        this.probes = new ReadProbes(upstream);
+        this.views = new ViewReads(upstream, probes, followed, options.maxViewBytes());
+        this.watches = new SharedWatches(
+                upstream, probes, followed.stream().map(KeyRange::prefix).toList());
+        this.renewals = new SharedRenewals(upstream);
+        this.members =
+                options.members().map(own -> new ProxyMembers(client, own)).orElse(null);
+        upstream.loop().execute(views::start);
+    }
+
+    /** Serves the etcd API and the pages for monitoring at an address, until the result is closed. */
+    public AutoCloseable listen(ProxyListener.Options listenerOptions) throws IOException {
+        HandlerRegistry methods = new HandlerRegistry() {
+            @Override
+            public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
+                return define(EtcdMethod.named(fullName));
+            }
+        };
+        ProxyListener listener = ProxyListener.open(listenerOptions, upstream.loop(), methods, this);
+        return () -> stop(listener);
+    }
+
+    /** Streams end at once, and other calls get a moment to finish. Their clients see a server that has stopped. */
+    private void stop(ProxyListener listener) throws InterruptedException {
+        listener.refuseNewCalls();
+        endCalls(method -> !method.isUnary());
+        if (!listener.awaitClosed(STOP_TIMEOUT)) {
+            endCalls(method -> true);
+            listener.awaitClosed(STOP_TIMEOUT);
+        }
+        listener.close();
+    }
+
+    private void endCalls(Predicate<EtcdMethod> which) {
+        upstream.loop()
+                .execute(() -> Map.copyOf(openCalls).forEach((call, method) -> {
+                    if (which.test(method)) {
+                        call.end(EtcdError.STOPPED.toStatus());
+                    }
+                }));
+    }
+
+    /** Serves only the pages for monitoring at an address, until the result is closed. */
+    public AutoCloseable listenForMonitoring(InetSocketAddress address, Optional<ProxyTls> tls) throws IOException {
+        return MonitoringPages.listen(address, tls, upstream.loop(), this);
+    }
+
+    private ServerMethodDefinition<byte[], byte[]> define(EtcdMethod method) {
+        ServerCallHandler<byte[], byte[]> handler = (call, headers) -> startCall(method, call, headers);
+        return ServerMethodDefinition.create(
+                method.descriptor(),
+                options.namespace().equals(Namespace.NONE)
+                        ? handler
+                        : new NamespaceRewriter(options.namespace()).wrap(method, handler));
+    }
+
+    private ServerCall.Listener<byte[]> startCall(
+            EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers) {
+        if (LOG.isLoggable(options.callLogLevel())) {
+            Object client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            LOG.log(options.callLogLevel(), "{0} from {1}", method.name(), client);
+        }
+        if (openCalls.size() >= MAX_OPEN_CALLS) {
+            call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        startedCalls++;
+        if (method.is(EtcdMethod.MEMBER_LIST) && members != null) {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(members.list().toByteArray());
+            call.close(Status.OK, new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        LocalCall local = route(method, call, headers);
+        openCalls.put(local, method);
+        Context.current().addListener(ended -> openCalls.remove(local), upstream.loop());
+        return local;
+    }
+
+    private LocalCall route(EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers) {
+        if (method.is(EtcdMethod.WATCH)) {
+            return watches.startCall(call, headers);
+        }
+        if (method.is(EtcdMethod.KEEP_ALIVE)) {
+            return renewals.startCall(call, headers);
+        }
+        ForwardingCall forwarding = new ForwardingCall(method, call, headers, upstream, views);
+        forwarding.start();
+        return forwarding;
+    }
+
+    /** A refusal also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
+    @Override
+    public CompletableFuture<Optional<String>> findProblem() {
+        CompletableFuture<Optional<String>> problem = new CompletableFuture<>();
+        upstream.loop()
+                .execute(() -> probes.ask(
+                        HEALTH,
+                        result -> problem.complete(
+                                result.isUnavailable()
+                                        ? Optional.of("no member with a leader answers: "
+                                                + result.status().getDescription())
+                                        : Optional.empty())));
+        return problem;
+    }
+
+    @Override
+    public CompletableFuture<List<String>> metrics() {
+        return CompletableFuture.supplyAsync(
+                () -> Stream.of(
+                                metric("calls_total", startedCalls),
+                                metric("open_calls", openCalls.size()),
+                                metric("local_reads_total", views.localReads()),
+                                metric("stale_reads_total", views.staleReads()),
+                                metric("live_views", views.liveViews()),
+                                metric("watches", watches.watchCount()),
+                                metric("cluster_watches", watches.feedCount()),
+                                metric("cluster_keep_alive_streams", renewals.streamCount()))
+                        .flatMap(List::stream)
+                        .toList(),
+                upstream.loop());
+    }
+
+    private static List<String> metric(String suffix, long value) {
+        String name = "pharos_agent_proxy_" + suffix;
+        return List.of("# TYPE " + name + (name.endsWith("_total") ? " counter" : " gauge"), name + " " + value);
+    }
+
+    @Override
+    public void close() {
+        if (members != null) {
+            members.close();
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package dev.pharos.agent.proxy;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pharos.agent.relay.Caller;
+import dev.pharos.agent.relay.LocalCall;
+import dev.pharos.agent.relay.Upstream;
+import dev.pharos.agent.view.ViewReads;
+import dev.pharos.client.channel.ForwardedCall;
+import dev.pharos.client.channel.LeaderRequirement;
+import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes a call to the cluster and its responses back, byte for byte, unless a view can answer it. Each side is read
+ * only as fast as the other one takes the messages.
+ */
+final class ForwardingCall extends LocalCall {
+    /** Field 1 with a length: the header in all of etcd's responses. */
+    private static final int HEADER_TAG = 10;
+
+    private final EtcdMethod method;
+    private final Metadata headers;
+    private final Optional<Deadline> deadline =
+            Optional.ofNullable(Context.current().getDeadline());
+    private final Upstream upstream;
+    private final ViewReads views;
+
+    private @Nullable ForwardedCall<byte[], byte[]> forwarded;
+    private byte @Nullable [] onlyRequest;
+    private boolean wantsRequest;
+    private boolean wantsResponse;
+
+    ForwardingCall(
+            EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers, Upstream upstream, ViewReads views) {
+        super(call, headers);
+        this.method = method;
+        this.headers = headers;
+        this.upstream = upstream;
+        this.views = views;
+    }
+
+    void start() {
+        if (!method.isUnary()) {
+            connect(method.leaderRequirement(), RetryPolicy.ONCE);
+        }
+        readRequest();
+    }
+
+    private ForwardedCall<byte[], byte[]> connect(LeaderRequirement leader, RetryPolicy retryPolicy) {
+        ForwardedCall.Options options = new ForwardedCall.Options(
+                headers,
+                requiresLeader() ? LeaderRequirement.REQUIRED : leader,
+                retryPolicy,
+                Upstream.MAX_WAIT,
+                deadline);
+        forwarded = upstream.channel().forward(method.descriptor(), options, new ResponseListener());
+        forwarded.request(1);
+        return forwarded;
+    }
+
+    @Override
+    public void onMessage(byte[] request) {
+        if (isEnded()) {
+            return;
+        }
+        if (forwarded != null) {
+            forwarded.send(request);
+            wantsRequest = true;
+            resume();
+        } else if (onlyRequest == null) {
+            onlyRequest = request;
+            readRequest();
+        } else {
+            end(Status.INTERNAL.withDescription("a unary call has more than one request"));
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        byte[] request = onlyRequest;
+        if (forwarded != null) {
+            forwarded.halfClose();
+        } else if (request == null) {
+            end(Status.INTERNAL.withDescription("a unary call has no request"));
+        } else if (method.is(EtcdMethod.RANGE)) {
+            parse(RangeRequest.parser(), request).ifPresent(range -> views.read(new RangeRead(range, request)));
+        } else if (method.is(EtcdMethod.TXN)) {
+            forwardTxn(request);
+        } else {
+            forwardUnary(request, method.leaderRequirement(), method.retryPolicy());
+        }
+    }
+
+    private void forwardTxn(byte[] request) {
+        TxnRequest txn;
+        try {
+            txn = TxnRequest.parseFrom(request);
+        } catch (InvalidProtocolBufferException malformedOrDeeplyNested) {
+            forwardUnary(request, LeaderRequirement.REQUIRED, RetryPolicy.ONCE);
+            return;
+        }
+        List<RequestOp> operations = Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .toList();
+        if (operations.stream().allMatch(RequestOp::hasRequestRange)) {
+            forwardRead(
+                    request,
+                    operations.stream().allMatch(read -> read.getRequestRange().getSerializable()));
+        } else {
+            forwardUnary(request, LeaderRequirement.REQUIRED, RetryPolicy.ONCE);
+        }
+    }
+
+    private void forwardRead(byte[] request, boolean isSerializable) {
+        forwardUnary(
+                request,
+                isSerializable ? LeaderRequirement.NOT_REQUIRED : LeaderRequirement.REQUIRED,
+                RetryPolicy.REPEATABLE);
+    }
+
+    private void forwardUnary(byte[] request, LeaderRequirement leader, RetryPolicy retryPolicy) {
+        if (!isEnded()) {
+            ForwardedCall<byte[], byte[]> call = connect(leader, retryPolicy);
+            call.send(request);
+            call.halfClose();
+        }
+    }
+
+    @Override
+    public void onReady() {
+        resume();
+    }
+
+    private void resume() {
+        if (forwarded == null || isEnded()) {
+            return;
+        }
+        if (wantsRequest && forwarded.isReady()) {
+            wantsRequest = false;
+            readRequest();
+        }
+        if (wantsResponse && isReady()) {
+            wantsResponse = false;
+            forwarded.request(1);
+        }
+    }
+
+    @Override
+    protected void onEnded() {
+        if (forwarded != null) {
+            forwarded.cancel();
+        }
+        if (method.changesPermissions()) {
+            views.onAuthChanged();
+        }
+    }
+
+    private static long revisionOf(byte[] response) {
+        try {
+            CodedInputStream fields = CodedInputStream.newInstance(response);
+            return fields.readTag() == HEADER_TAG
+                    ? fields.readMessage(ResponseHeader.parser(), ExtensionRegistryLite.getEmptyRegistry())
+                            .getRevision()
+                    : 0;
+        } catch (IOException malformed) {
+            // The client will report it.
+            return 0;
+        }
+    }
+
+    private final class RangeRead implements ViewReads.Read {
+        private final RangeRequest request;
+        private final byte[] encoded;
+
+        RangeRead(RangeRequest request, byte[] encoded) {
+            this.request = request;
+            this.encoded = encoded;
+        }
+
+        @Override
+        public RangeRequest request() {
+            return request;
+        }
+
+        @Override
+        public Caller caller() {
+            return ForwardingCall.this.caller();
+        }
+
+        @Override
+        public boolean refusesStale() {
+            return requiresLeader();
+        }
+
+        @Override
+        public void answer(RangeResponse response) {
+            send(response.toByteArray());
+            end(Status.OK);
+        }
+
+        @Override
+        public void forward() {
+            forwardRead(encoded, request.getSerializable());
+        }
+    }
+
+    private final class ResponseListener extends ClientCall.Listener<byte[]> {
+        @Override
+        public void onHeaders(Metadata responseHeaders) {
+            sendHeaders(responseHeaders);
+        }
+
+        @Override
+        public void onMessage(byte[] response) {
+            if (method.isUnary()) {
+                upstream.observeRevision(revisionOf(response));
+            }
+            send(response);
+            wantsResponse = true;
+            resume();
+        }
+
+        @Override
+        public void onReady() {
+            resume();
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            end(status, trailers);
+        }
+    }
+}

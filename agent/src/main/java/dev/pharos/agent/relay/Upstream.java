@@ -1,0 +1,68 @@
+package dev.pharos.agent.relay;
+
+import dev.pharos.client.channel.ClusterChannel;
+import dev.pharos.client.channel.ForwardedCall;
+import dev.pharos.client.channel.LeaderRequirement;
+import dev.pharos.wire.error.RetryPolicy;
+import io.grpc.ClientCall;
+import io.grpc.MethodDescriptor;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** The cluster as the endpoint sees it, and the event loop that runs the whole endpoint. */
+public final class Upstream {
+    /**
+     * How long a call waits for a member. An election takes less, and {@code etcdctl} still waits for the error, which
+     * says what is wrong.
+     */
+    public static final Duration MAX_WAIT = Duration.ofSeconds(4);
+
+    private final ClusterChannel channel;
+    private final EventLoop loop;
+    private long newestRevision;
+
+    public Upstream(ClusterChannel channel) {
+        this.channel = channel;
+        this.loop = (EventLoop) channel.eventLoop();
+    }
+
+    public ClusterChannel channel() {
+        return channel;
+    }
+
+    public EventLoop loop() {
+        return loop;
+    }
+
+    /** Runs a task on the event loop after a delay. */
+    public void later(Duration delay, Runnable task) {
+        Future<?> unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Opens a stream with the permissions of a caller. It fails when its member is lost or has no leader. */
+    public <Q, A> ForwardedCall<Q, A> openStream(
+            MethodDescriptor<Q, A> method, Caller caller, ClientCall.Listener<A> listener) {
+        return channel.forward(
+                method,
+                new ForwardedCall.Options(
+                        caller.toHeaders(), LeaderRequirement.REQUIRED, RetryPolicy.STREAM, MAX_WAIT, Optional.empty()),
+                listener);
+    }
+
+    /** Returns the highest revision that a local client has been told of. No later read may be older. */
+    public long newestRevision() {
+        return newestRevision;
+    }
+
+    public void observeRevision(long revision) {
+        newestRevision = Math.max(newestRevision, revision);
+    }
+
+    /** Called when the cluster's revision has gone back, as after a restore from a backup. */
+    public void resetRevision(long revision) {
+        newestRevision = revision;
+    }
+}

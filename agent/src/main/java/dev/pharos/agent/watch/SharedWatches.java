@@ -1,0 +1,123 @@
+package dev.pharos.agent.watch;
+
+import dev.pharos.agent.relay.LocalCall;
+import dev.pharos.agent.relay.ReadProbes;
+import dev.pharos.agent.relay.Upstream;
+import dev.pharos.agent.watch.WatchFeed.Topic;
+import dev.pharos.wire.value.KeyRange;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Serves the watches of all local clients from as few watches on the cluster as possible. Callers share a feed only if
+ * they have the same credentials, so the cluster itself decides who may see each event.
+ */
+public final class SharedWatches {
+    private static final int MAX_WATCHES = 500_000;
+    private static final long MAX_HISTORY_BYTES = 32 << 20;
+    private static final long MAX_FEED_HISTORY_BYTES = 4 << 20;
+
+    private final Upstream upstream;
+    private final ReadProbes probes;
+    private final List<KeyRange> followed;
+
+    /** Oldest first. */
+    private final Map<Topic, List<WatchFeed>> feeds = new HashMap<>();
+
+    private int feedCount;
+    private int watchCount;
+
+    /**
+     * Creates the service.
+     *
+     * @param followed ranges within which watches of different keys also share a feed
+     */
+    public SharedWatches(Upstream upstream, ReadProbes probes, List<KeyRange> followed) {
+        this.upstream = upstream;
+        this.probes = probes;
+        this.followed = List.copyOf(followed);
+    }
+
+    /** Begins to serve a call of {@code Watch.Watch}. */
+    public LocalCall startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+        LocalWatchStream stream = new LocalWatchStream(call, headers, this, upstream, probes);
+        stream.start();
+        return stream;
+    }
+
+    /** Returns the number of watches on the cluster. */
+    public int feedCount() {
+        return feedCount;
+    }
+
+    /** Returns the number of watches of local clients. */
+    public int watchCount() {
+        return watchCount;
+    }
+
+    /** Counts a new watch. Returns false if there are too many. */
+    boolean tryAddWatch() {
+        if (watchCount == MAX_WATCHES) {
+            return false;
+        }
+        watchCount++;
+        return true;
+    }
+
+    void removeWatch() {
+        watchCount--;
+    }
+
+    /** Returns the followed range that contains these keys, or else the keys. */
+    KeyRange widen(KeyRange keys) {
+        return followed.stream().filter(range -> range.covers(keys)).findFirst().orElse(keys);
+    }
+
+    /** Returns a feed that has or will get all events from a revision on. */
+    Optional<WatchFeed> find(Topic topic, long startRevision) {
+        return feeds.getOrDefault(topic, List.of()).stream()
+                .filter(feed -> feed.canServe(startRevision))
+                .findFirst();
+    }
+
+    /** Opens a feed. It closes when its last subscriber leaves. */
+    WatchFeed open(Topic topic, long startRevision) {
+        WatchFeed feed = new WatchFeed(this, upstream, topic, startRevision);
+        feeds.computeIfAbsent(topic, first -> new ArrayList<>(1)).add(feed);
+        feedCount++;
+        return feed;
+    }
+
+    /** Returns an older feed that a subscriber has caught up with. Moving there lets the younger one close. */
+    Optional<WatchFeed> findOlder(WatchFeed current, long nextRevision) {
+        for (WatchFeed feed : feeds.getOrDefault(current.topic(), List.of())) {
+            if (feed == current) {
+                break;
+            }
+            if (feed.canServe(nextRevision) && feed.revision() >= nextRevision - 1) {
+                return Optional.of(feed);
+            }
+        }
+        return Optional.empty();
+    }
+
+    void remove(WatchFeed feed) {
+        List<WatchFeed> siblings = feeds.get(feed.topic());
+        if (siblings != null && siblings.remove(feed)) {
+            feedCount--;
+            if (siblings.isEmpty()) {
+                feeds.remove(feed.topic());
+            }
+        }
+    }
+
+    /** Returns how much a feed may keep of the events that its fastest subscriber has taken. */
+    long historyLimitBytes() {
+        return Math.min(MAX_FEED_HISTORY_BYTES, MAX_HISTORY_BYTES / Math.max(1, feedCount));
+    }
+}

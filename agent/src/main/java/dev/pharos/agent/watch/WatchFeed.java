@@ -1,0 +1,256 @@
+package dev.pharos.agent.watch;
+
+import dev.pharos.agent.relay.Caller;
+import dev.pharos.agent.relay.Upstream;
+import dev.pharos.client.channel.ForwardedCall;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.value.KeyRange;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * One watch on the cluster, with its recent events. It has all events from {@link #firstRevision} to {@link #revision}.
+ *
+ * <p>It reads at the pace of its fastest subscriber. A slower one whose events have been dropped continues on another
+ * feed. A feed is never resumed: when it ends, each subscriber continues from its own position.
+ */
+final class WatchFeed {
+    /** The feed stops reading when no subscriber has taken this much. */
+    private static final int MAX_UNDELIVERED_BYTES = 256 << 10;
+
+    /** The objects of a parsed event. */
+    private static final int EVENT_OVERHEAD_BYTES = 200;
+
+    private static final long ALL_WATCHES = -1;
+
+    /** What subscribers of the same feed have in common. */
+    record Topic(Caller caller, KeyRange keys, boolean hasPrevious) {}
+
+    /** A reader of the feed. Each method may unsubscribe any subscriber. */
+    interface Subscriber {
+        /** Returns the first revision that it still needs. */
+        long nextRevision();
+
+        /** The cluster has created the watch. */
+        void onConnected(ResponseHeader header);
+
+        /** There are new events, or a new {@link #reportedRevision}. */
+        void onAdvanced();
+
+        /** The cluster has sent its periodic progress notification. */
+        void onIdle();
+
+        /** The feed has ended, because the events before this revision are gone. */
+        void onCompacted(long compactRevision);
+
+        /** The feed has ended for another reason. */
+        void onFailed(Status status, Metadata trailers, boolean wasConnected);
+    }
+
+    private final SharedWatches owner;
+    private final Upstream upstream;
+    private final Topic topic;
+    private final ForwardedCall<WatchRequest, WatchResponse> call;
+    private final Set<Subscriber> subscribers = new LinkedHashSet<>();
+    private final NavigableMap<Long, List<Event>> history = new TreeMap<>();
+    private ResponseHeader header = ResponseHeader.getDefaultInstance();
+    private long firstRevision;
+    private long revision;
+    private long reportedRevision;
+    private long historyBytes;
+    private long undeliveredBytes;
+    private boolean isConnected;
+    private boolean isPaused;
+    private boolean isAnnouncing;
+    private boolean isProgressRequested;
+
+    WatchFeed(SharedWatches owner, Upstream upstream, Topic topic, long startRevision) {
+        this.owner = owner;
+        this.upstream = upstream;
+        this.topic = topic;
+        this.firstRevision = startRevision;
+        this.revision = startRevision - 1;
+        this.call = upstream.openStream(WatchGrpc.getWatchMethod(), topic.caller(), new ResponseListener());
+        call.request(1);
+        call.send(WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(topic.keys().key().toByteString())
+                        .setRangeEnd(topic.keys().rangeEnd().toByteString())
+                        .setStartRevision(startRevision)
+                        .setPrevKv(topic.hasPrevious())
+                        .setProgressNotify(true))
+                .build());
+    }
+
+    Topic topic() {
+        return topic;
+    }
+
+    /** Returns the header of the last response. */
+    ResponseHeader header() {
+        return header;
+    }
+
+    long firstRevision() {
+        return firstRevision;
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    /**
+     * Returns the revision of the last requested progress notification. Old servers send it ahead of events
+     * (etcd#15220), so it may be passed on, but no event is skipped because of it.
+     */
+    long reportedRevision() {
+        return reportedRevision;
+    }
+
+    /** Whether a subscriber could begin at this revision without waiting for slow ones. */
+    boolean canServe(long startRevision) {
+        return firstRevision <= startRevision && !isPaused;
+    }
+
+    /** Returns the events from a revision on, as one list for each revision. */
+    Collection<List<Event>> eventsFrom(long startRevision) {
+        return history.tailMap(startRevision, true).values();
+    }
+
+    void subscribe(Subscriber subscriber) {
+        subscribers.add(subscriber);
+    }
+
+    void unsubscribe(Subscriber subscriber) {
+        if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
+            close();
+        }
+    }
+
+    /** Called when a subscriber has taken all events. */
+    void onDelivered() {
+        if (undeliveredBytes == 0) {
+            return;
+        }
+        undeliveredBytes = 0;
+        // After the other subscribers have had their turn.
+        upstream.loop().execute(this::trim);
+        if (isPaused) {
+            isPaused = false;
+            call.request(1);
+        }
+    }
+
+    private void trim() {
+        while (!history.isEmpty() && historyBytes - undeliveredBytes > owner.historyLimitBytes()) {
+            firstRevision = history.firstKey() + 1;
+            history.pollFirstEntry().getValue().forEach(event -> historyBytes -= sizeOf(event));
+        }
+    }
+
+    private static long sizeOf(Event event) {
+        return (long) event.getSerializedSize() + EVENT_OVERHEAD_BYTES;
+    }
+
+    /** Asks the cluster for a new {@link #reportedRevision}. It may not answer. */
+    void requestProgress() {
+        if (!isProgressRequested) {
+            isProgressRequested = true;
+            upstream.loop().execute(() -> {
+                isProgressRequested = false;
+                if (isConnected && call.isReady()) {
+                    call.send(WatchRequest.newBuilder()
+                            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                            .build());
+                }
+            });
+        }
+    }
+
+    /** Returns the subscribers, those that are furthest behind first, so that their next feed serves all. */
+    private List<Subscriber> close() {
+        call.cancel();
+        owner.remove(this);
+        List<Subscriber> former = new ArrayList<>(subscribers);
+        former.sort(Comparator.comparingLong(Subscriber::nextRevision));
+        subscribers.clear();
+        return former;
+    }
+
+    private void append(List<Event> events) {
+        for (Event event : events) {
+            revision = event.getKv().getModRevision();
+            history.computeIfAbsent(revision, first -> new ArrayList<>(1)).add(event);
+            historyBytes += sizeOf(event);
+            undeliveredBytes += sizeOf(event);
+        }
+    }
+
+    /** Waits for the responses that have already arrived, so that subscribers get them together. */
+    private void announce() {
+        if (!isAnnouncing) {
+            isAnnouncing = true;
+            upstream.loop().execute(() -> {
+                isAnnouncing = false;
+                List.copyOf(subscribers).forEach(Subscriber::onAdvanced);
+            });
+        }
+    }
+
+    private final class ResponseListener extends ClientCall.Listener<WatchResponse> {
+        @Override
+        public void onMessage(WatchResponse response) {
+            if (response.getCanceled()) {
+                onCanceled(response);
+                return;
+            }
+            header = response.getHeader();
+            if (response.getCreated()) {
+                isConnected = true;
+                List.copyOf(subscribers).forEach(subscriber -> subscriber.onConnected(header));
+            } else if (response.getEventsCount() > 0) {
+                append(response.getEventsList());
+                announce();
+            } else if (response.getWatchId() == ALL_WATCHES) {
+                reportedRevision = header.getRevision();
+                announce();
+            } else {
+                revision = Math.max(revision, header.getRevision());
+                List.copyOf(subscribers).forEach(Subscriber::onIdle);
+            }
+            isPaused = undeliveredBytes > MAX_UNDELIVERED_BYTES;
+            if (!isPaused) {
+                call.request(1);
+            }
+        }
+
+        private void onCanceled(WatchResponse response) {
+            if (response.getCompactRevision() > 0) {
+                close().forEach(subscriber -> subscriber.onCompacted(response.getCompactRevision()));
+            } else {
+                Status status = Status.ABORTED.withDescription(response.getCancelReason());
+                close().forEach(subscriber -> subscriber.onFailed(status, new Metadata(), false));
+            }
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            close().forEach(subscriber -> subscriber.onFailed(status, trailers, isConnected));
+        }
+    }
+}

@@ -1,0 +1,288 @@
+package dev.pharos.agent;
+
+import static dev.pharos.agent.RawClient.bytes;
+import static dev.pharos.agent.RawClient.prefix;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.agent.RawClient.WatchStream;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.v3lockpb.LockGrpc;
+import dev.pharos.wire.proto.v3lockpb.LockRequest;
+import dev.pharos.wire.proto.v3lockpb.LockResponse;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyServerBuilder;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Calls that the agent passes on, and the commands that replace etcd's proxies. */
+@Timeout(240)
+final class ProxyForwardingTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void a_call_that_the_agent_does_not_know_passes_with_its_headers_and_trailers() throws Exception {
+        MethodDescriptor<PutRequest, PutRequest> echo = MethodDescriptor.<PutRequest, PutRequest>newBuilder()
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .setFullMethodName("etcdserverpb.Future/Echo")
+                .setRequestMarshaller(KVGrpc.getPutMethod().getRequestMarshaller())
+                .setResponseMarshaller(KVGrpc.getPutMethod().getRequestMarshaller())
+                .build();
+        Metadata.Key<String> header = Metadata.Key.of("x-trace", Metadata.ASCII_STRING_MARSHALLER);
+        Server future = NettyServerBuilder.forAddress(TestAgent.loopback(0))
+                .addService(ServerServiceDefinition.builder("etcdserverpb.Future")
+                        .addMethod(echo, (call, headers) -> echoTwice(call, headers.get(header)))
+                        .build())
+                .build()
+                .start();
+        try (TestProxy proxy = TestProxy.start("127.0.0.1:" + future.getPort());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            var stream = new RawClient.RawStream<>(local.with("x-trace", "42").channel(), echo);
+            for (String key : List.of("a", "b".repeat(1 << 20))) {
+                PutRequest message = PutRequest.newBuilder().setKey(bytes(key)).build();
+                stream.send(message);
+                assertThat(stream.next().equals(message)).isTrue();
+            }
+            StatusRuntimeException end = catchThrowableOfType(StatusRuntimeException.class, stream::next);
+            assertThat(end).hasMessage("ABORTED: enough");
+            assertThat(ErrorExplanation.find(end.getStatus(), end.getTrailers()))
+                    .isEqualTo("trace 42");
+        } finally {
+            future.shutdownNow();
+        }
+    }
+
+    private static ServerCall.Listener<PutRequest> echoTwice(ServerCall<PutRequest, PutRequest> call, String trace) {
+        call.sendHeaders(new Metadata());
+        call.request(2);
+        return new ServerCall.Listener<>() {
+            private int echoes;
+
+            @Override
+            public void onMessage(PutRequest message) {
+                call.sendMessage(message);
+                if (++echoes == 2) {
+                    Status status = Status.ABORTED.withDescription("enough");
+                    call.close(
+                            status,
+                            ErrorExplanation.attach(status, "trace " + trace).getTrailers());
+                }
+            }
+        };
+    }
+
+    @Test
+    @Tag("safety")
+    void a_write_whose_response_is_lost_is_not_repeated() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                FaultInjectingProxy network = FaultInjectingProxy.forServer(cluster.endpoint());
+                TestProxy proxy = TestProxy.start(network.endpoint());
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            long before = local.put("a", "1");
+            network.dropResponses();
+            CompletableFuture<Throwable> write =
+                    CompletableFuture.supplyAsync(() -> catchThrowable(() -> local.put("a", "2")));
+            TestAgent.await(() -> assertThat(direct.get("a")).isEqualTo("2"));
+            network.breakConnections();
+            network.heal();
+
+            Status status = Status.fromThrowable(write.get());
+            assertThat(status.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(RetryPolicy.ONCE.retries(status)).isFalse();
+            assertThat(direct.put("b", "1")).isEqualTo(before + 2);
+        }
+    }
+
+    @Test
+    void reads_watches_and_renewals_leave_a_member_that_hangs() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                FaultInjectingProxy first = FaultInjectingProxy.forServer(cluster.endpoint());
+                FaultInjectingProxy second = FaultInjectingProxy.forServer(cluster.endpoint());
+                TestProxy proxy =
+                        TestProxy.start(first.endpoint() + "," + second.endpoint(), "--dial-keepalive-time=0s");
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            WatchStream watch = local.watch(prefix("a"));
+            var renewals = local.keepAliveStream();
+            LeaseKeepAliveRequest renewal =
+                    LeaseKeepAliveRequest.newBuilder().setID(direct.grant()).build();
+            for (FaultInjectingProxy hanging : List.of(first, second)) {
+                hanging.block();
+                String value = hanging.endpoint();
+                direct.put("a", value);
+
+                TestAgent.await(() -> assertThat(local.get("a")).isEqualTo(value));
+                assertThat(watch.events(1)).containsExactly("a=" + value);
+                renewals.send(renewal);
+                assertThat(renewals.next().getTTL()).isPositive();
+                hanging.breakConnections();
+                hanging.heal();
+            }
+        }
+    }
+
+    @Test
+    void renewals_of_many_clients_share_a_stream_and_each_gets_its_own_answers() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            var streams = Stream.generate(local::grant)
+                    .limit(50)
+                    .collect(Collectors.toMap(lease -> lease, lease -> local.keepAliveStream()));
+            streams.forEach((lease, stream) ->
+                    stream.send(LeaseKeepAliveRequest.newBuilder().setID(lease).build()));
+
+            streams.forEach((lease, stream) -> assertThat(stream.next().getID()).isEqualTo(lease));
+            assertThat(proxy.metric("cluster_keep_alive_streams")).isEqualTo(1);
+            streams.values().forEach(RawClient.RawStream::cancel);
+            proxy.awaitMetric("cluster_keep_alive_streams", 0);
+        }
+    }
+
+    @Test
+    void a_namespace_hides_all_other_keys() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                TestProxy proxy = TestProxy.start(cluster.endpoint(), "--namespace=team/", "--follow=a");
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            ByteString all = bytes("\0");
+            WatchStream watch = local.watch(WatchCreateRequest.newBuilder().setRangeEnd(all));
+            long lease = direct.grant();
+            direct.kv()
+                    .put(PutRequest.newBuilder()
+                            .setKey(bytes("z"))
+                            .setLease(lease)
+                            .build());
+            local.putAll(List.of("a", "b"), "1");
+            LockResponse lock = LockGrpc.newBlockingStub(local.channel())
+                    .lock(LockRequest.newBuilder()
+                            .setName(bytes("lock"))
+                            .setLease(lease)
+                            .build());
+            String lockKey = lock.getKey().toStringUtf8();
+
+            assertThat(lockKey).startsWith("lock/");
+            assertThat(watch.events(3)).containsExactly("a=1", "b=1", lockKey + "=");
+            assertThat(local.get("a")).isEqualTo("1").isEqualTo(direct.get("team/a"));
+            assertThat(LeaseGrpc.newBlockingStub(local.channel())
+                            .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
+                                    .setID(lease)
+                                    .setKeys(true)
+                                    .build())
+                            .getKeysList())
+                    .containsExactly(lock.getKey());
+            assertThatThrownBy(() -> local.put("", "1")).hasMessageContaining("key is not provided");
+            assertThat(local.kv()
+                            .deleteRange(DeleteRangeRequest.newBuilder()
+                                    .setKey(all)
+                                    .setRangeEnd(all)
+                                    .build())
+                            .getDeleted())
+                    .isEqualTo(3);
+        }
+    }
+
+    private static AgentParts start(String commandLine) throws IOException {
+        return AgentCommand.parse(List.of(commandLine.split(" ", -1)))
+                .<AgentCommand>getCommand()
+                .start();
+    }
+
+    private static List<String> clientUrls(RawClient client) {
+        return ClusterGrpc.newBlockingStub(client.channel())
+                .memberList(MemberListRequest.getDefaultInstance())
+                .getMembersList()
+                .stream()
+                .flatMap(member -> member.getClientURLsList().stream())
+                .toList();
+    }
+
+    @Test
+    void the_command_line_of_etcds_proxy_works_and_proxies_list_each_other() throws Exception {
+        String flags =
+                " --resolver-prefix=proxies --resolver-ttl=60 --insecure-discovery=false --discovery-srv= --debug=false"
+                        + " --endpoints-auto-sync-interval=0 --dial-keepalive-time=0 --dial-keepalive-timeout=20s"
+                        + " --permit-without-stream=false --namespace= --enable-pprof --cert= --key="
+                        + " --max-send-bytes=1572864 --max-recv-bytes=2147483647 --listen-cipher-suites="
+                        + " --grpc-keepalive-min-time=5s --grpc-keepalive-interval=2h"
+                        + " --grpc-keepalive-timeout=20s --tls-min-version=TLS1.2 --tls-max-version="
+                        + " --experimental-serializable-ordering --experimental-leasing-prefix= --metrics-addr="
+                        + " --max-concurrent-streams=4294967295 --data-dir=" + folder.resolve("proxy");
+        String one = "127.0.0.1:" + TestAgent.freePort();
+        String two = "127.0.0.1:" + TestAgent.freePort();
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"));
+                AgentParts running = new AgentParts();
+                RawClient local = RawClient.connect(one)) {
+            String command = "grpc-proxy start --endpoints=" + cluster.endpoint() + flags + " --listen-addr=";
+            running.own(start(command + one));
+            AgentParts second = running.own(start(command + two));
+            TestAgent.await(() -> assertThat(clientUrls(local)).containsExactlyInAnyOrder(one, two));
+
+            second.close();
+
+            TestAgent.await(() -> assertThat(clientUrls(local)).containsExactly(one));
+        }
+    }
+
+    @Test
+    void the_gateway_skips_members_that_are_down_and_closes_with_its_member() throws Exception {
+        String address = "127.0.0.1:" + TestAgent.freePort();
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                AgentParts running = new AgentParts();
+                RawClient local = RawClient.connect(address)) {
+            running.own(start("gateway start --listen-addr=" + address + " --retry-delay=1m0s --endpoints=127.0.0.1:1,"
+                    + cluster.clientUrl()));
+            String large = "x".repeat(1 << 20);
+            local.put("a", large);
+            assertThat(local.get("a").equals(large)).isTrue();
+            assertThat(TestProxy.get(URI.create("http://" + address).getPort(), "/version")
+                            .body())
+                    .contains("etcdserver");
+            WatchStream watch = local.watch(prefix("a"));
+
+            cluster.member(0).stop();
+
+            assertThatThrownBy(watch::next).hasMessageStartingWith("UNAVAILABLE");
+        }
+    }
+
+    @Test
+    void an_agent_that_would_forward_to_itself_does_not_start() {
+        int port = TestAgent.freePort();
+
+        assertThatThrownBy(() -> start("grpc-proxy start --listen-addr=" + port + " --endpoints=localhost:" + port))
+                .hasMessageStartingWith("the agent would forward to itself");
+    }
+}

@@ -1,0 +1,263 @@
+package dev.pharos.agent;
+
+import static dev.pharos.agent.RawClient.bytes;
+import static dev.pharos.agent.RawClient.prefix;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pharos.agent.RawClient.WatchStream;
+import dev.pharos.client.Client;
+import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.tls.CertificateAuthority;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.tls.PemFiles.Identity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Callers have their own permissions, whatever the agent and the other callers may do. */
+@Timeout(240)
+@Tag("safety")
+final class ProxySecurityTest {
+    private static final Duration DAY = Duration.ofDays(1);
+
+    @TempDir
+    Path folder;
+
+    private final CertificateAuthority authority = CertificateAuthority.create("test", DAY);
+
+    /** Starts an agent that may read all of {@code app/}, where alice may read all, and bob his own keys. */
+    private TestProxy startWithUsers(LocalCluster cluster, RawClient direct) throws IOException {
+        direct.put("app/secret", "1");
+        direct.put("app/bob/a", "2");
+        direct.addUser("alice", "app/");
+        direct.addUser("bob", "app/bob/");
+        direct.enableAuth();
+        Path password = Files.writeString(folder.resolve("password"), "secret");
+        TestProxy proxy =
+                TestProxy.start(cluster.endpoint(), "--follow=app/", "--user=root", "--password-file=" + password);
+        proxy.awaitMetric("live_views", 1);
+        return proxy;
+    }
+
+    private LocalCluster startCluster() throws InterruptedException {
+        return LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4");
+    }
+
+    @Test
+    void a_view_is_only_for_callers_that_may_read_it_and_only_while_they_may() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            RawClient alice = anonymous.as("alice");
+            RawClient bob = anonymous.as("bob");
+            assertThat(alice.get("app/secret")).isEqualTo("1");
+            assertThat(alice.getSerializable("app/secret")).isEqualTo("1");
+            assertThat(proxy.metric("local_reads_total")).isEqualTo(2);
+
+            assertThat(bob.get("app/bob/a")).isEqualTo("2");
+            for (RawClient stranger : List.of(bob, anonymous, anonymous.with("token", "forged.1"))) {
+                assertThatThrownBy(() -> stranger.get("app/secret")).hasMessageContaining("etcdserver: ");
+                assertThatThrownBy(() -> stranger.getSerializable("app/secret")).hasMessageContaining("etcdserver: ");
+            }
+
+            direct.as("root").revoke("alice");
+            assertThatThrownBy(() -> alice.get("app/secret")).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> alice.getSerializable("app/secret")).hasMessageContaining("permission denied");
+        }
+    }
+
+    @Test
+    void an_outage_grants_no_permission() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            RawClient alice = anonymous.as("alice");
+            RawClient bob = anonymous.as("bob");
+            alice.getSerializable("app/secret");
+            cluster.member(0).stop();
+
+            assertThat(alice.getSerializable("app/secret")).isEqualTo("1");
+            assertThatThrownBy(() -> bob.getSerializable("app/secret")).hasMessageStartingWith("UNAVAILABLE");
+        }
+    }
+
+    @Test
+    void a_watch_needs_its_own_permission_and_ends_with_it() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            RawClient root = direct.as("root");
+            WatchStream alice = anonymous.as("alice").watch(prefix("app/"));
+            WatchStream bob = anonymous.as("bob").watchStream();
+            assertThat(bob.create(prefix("app/")).getCancelReason()).endsWith("etcdserver: permission denied");
+            assertThat(anonymous.watchStream().create(prefix("app/")).getCancelReason())
+                    .endsWith("user name is empty");
+            assertThat(bob.create(prefix("app/bob/")).getCanceled()).isFalse();
+            root.putAll(List.of("app/secret", "app/bob/a"), "x");
+            assertThat(alice.events(2)).hasSize(2);
+            assertThat(bob.events(1)).containsExactly("app/bob/a=x");
+
+            root.revoke("alice");
+            root.put("app/bob/a", "y");
+
+            assertThatThrownBy(alice::next).hasMessageStartingWith("UNAVAILABLE");
+            assertThat(bob.events(1)).containsExactly("app/bob/a=y");
+        }
+    }
+
+    @Test
+    void a_refused_renewal_ends_only_the_stream_that_asked_for_it() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            RawClient alice = anonymous.as("alice");
+            RawClient bob = anonymous.as("bob");
+            LeaseKeepAliveRequest foreign =
+                    LeaseKeepAliveRequest.newBuilder().setID(alice.grant()).build();
+            alice.kv()
+                    .put(PutRequest.newBuilder()
+                            .setKey(bytes("app/held"))
+                            .setLease(foreign.getID())
+                            .build());
+            LeaseKeepAliveRequest own =
+                    LeaseKeepAliveRequest.newBuilder().setID(bob.grant()).build();
+            var honest = bob.keepAliveStream();
+            var greedy = bob.keepAliveStream();
+
+            greedy.send(foreign);
+            honest.send(own);
+
+            assertThatThrownBy(greedy::next).hasMessageContaining("permission denied");
+            assertThat(honest.next().getTTL()).isPositive();
+        }
+    }
+
+    private TlsOptions issue(String name) {
+        Path certificate = folder.resolve(name + ".crt");
+        Path key = folder.resolve(name + ".key");
+        Identity identity = authority.issue(name, List.of("127.0.0.1"), DAY);
+        CertificateAuthority.write(identity, certificate, key);
+        CertificateAuthority.write(authority.identity(), folder.resolve("ca.crt"), folder.resolve("ca.key"));
+        if (name.equals("revoked")) {
+            authority.writeRevocationList(List.of(identity), folder.resolve("crl"));
+        }
+        return TlsOptions.defaults()
+                .withCaCertificates(folder.resolve("ca.crt"))
+                .withCertificate(certificate, key);
+    }
+
+    private String file(String flag, String name) {
+        return "--" + flag + "=" + folder.resolve(name);
+    }
+
+    @Test
+    void the_certificate_of_the_agent_is_no_user_for_its_callers() throws Exception {
+        issue("member");
+        issue("root");
+        String url = "https://127.0.0.1:" + TestAgent.freePort();
+        try (LocalCluster cluster = LocalCluster.start(
+                        folder.resolve("data"),
+                        "--bcrypt-cost=4",
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--client-cert-auth",
+                        file("cert-file", "member.crt"),
+                        file("key-file", "member.key"),
+                        file("trusted-ca-file", "ca.crt"));
+                TestProxy proxy = TestProxy.start(
+                        url,
+                        "--follow=app/",
+                        file("cacert", "ca.crt"),
+                        file("cert", "root.crt"),
+                        file("key", "root.key"));
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            local.put("app/a", "1");
+            local.enableAuth();
+            cluster.member(0).stop();
+            proxy.awaitMetric("live_views", 0);
+            cluster.member(0).start();
+            proxy.awaitMetric("live_views", 1);
+
+            assertThatThrownBy(() -> local.put("app/a", "2")).hasMessageContaining("user name is empty");
+            assertThatThrownBy(() -> local.getSerializable("app/a")).hasMessageContaining("user name is empty");
+            assertThat(local.as("root").get("app/a")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void an_agent_with_a_certificate_opens_the_endpoint_only_on_request() throws Exception {
+        issue("agent");
+        TestAgent agent = TestAgent.in(folder);
+        List<String> flags = List.of(
+                "--endpoints=https://127.0.0.1:1",
+                "--dns-addr=off",
+                "--http-addr=" + agent.httpPort(),
+                "--advertise-host=127.0.0.1",
+                file("data-dir", "data"),
+                file("services-dir", "services.d"),
+                file("cert", "agent.crt"),
+                file("key", "agent.key"));
+        AgentParts parts = AgentCommand.parse(flags).<AgentCommand>getCommand().start();
+        try (parts) {
+            assertThat(agent.call("GET", "/metrics", "").body()).doesNotContain("proxy");
+        }
+    }
+
+    private static void put(TestProxy proxy, TlsOptions tls) {
+        try (Client client = Client.builder()
+                .endpoints(List.of("https://" + proxy.endpoint()))
+                .tls(tls)
+                .build()) {
+            client.kv().withTimeout(Duration.ofSeconds(2)).put("a", "1");
+        }
+    }
+
+    @Test
+    void callers_need_a_certificate_that_is_not_revoked() throws Exception {
+        issue("agent");
+        TlsOptions valid = issue("valid");
+        TlsOptions revoked = issue("revoked");
+        try (LocalCluster cluster = startCluster();
+                TestProxy proxy = TestProxy.start(
+                        cluster.endpoint(),
+                        file("cert-file", "agent.crt"),
+                        file("key-file", "agent.key"),
+                        file("trusted-ca-file", "ca.crt"),
+                        file("client-crl-file", "crl"));
+                RawClient plaintext = RawClient.connect(proxy.endpoint())) {
+            assertThatThrownBy(() -> put(proxy, revoked)).isInstanceOf(CallFailedException.class);
+            assertThatThrownBy(() -> put(proxy, TlsOptions.defaults().withCaCertificates(folder.resolve("ca.crt"))))
+                    .isInstanceOf(CallFailedException.class);
+            assertThatThrownBy(() -> plaintext.put("a", "1")).hasMessageStartingWith("UNAVAILABLE");
+            assertThat(proxy.metric("calls_total")).isZero();
+
+            TestAgent.await(() -> put(proxy, valid));
+        }
+    }
+
+    @Test
+    void a_self_signed_certificate_outlasts_a_restart() throws Exception {
+        try (LocalCluster cluster = startCluster()) {
+            TestProxy.start(cluster.endpoint(), "--auto-tls", file("data-dir", "proxy"))
+                    .close();
+            Path trusted = Files.copy(folder.resolve("proxy/fixtures/proxy/cert.pem"), folder.resolve("trusted"));
+            try (TestProxy proxy = TestProxy.start(cluster.endpoint(), "--auto-tls", file("data-dir", "proxy"))) {
+                TestAgent.await(() -> put(proxy, TlsOptions.defaults().withCaCertificates(trusted)));
+            }
+        }
+    }
+}
