@@ -325,4 +325,15 @@ class DnsTest {
                     .contains("status: NOERROR", "1 100 80 0a000001.addr.dc1.pharos.", "10.0.0.1");
         }
     }
+
+    @Test
+    void the_names_above_a_service_with_dots_exist_as_long_as_it_does() throws IOException {
+        register("api.shop.eu/instances/1", "{\"host\":\"10.0.9.1\",\"ports\":{\"http\":80}}");
+        dns.awaitAnswer("api.shop.eu.service.pharos", Type.A, "10.0.9.1");
+        assertThat(dns.lookUp("shop.eu.service.pharos", Type.A)).containsExactly("NOERROR");
+
+        client.kv().delete("discovery/api.shop.eu/instances/1");
+
+        dns.awaitAnswer("shop.eu.service.pharos", Type.A, "NXDOMAIN");
+    }
 }

@@ -41,6 +41,10 @@ public final class ServiceIndex implements AutoCloseable {
     private final ServiceCatalog catalog;
     private final Subscription subscription;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
+
+    /** How many names of services have each ending. */
+    private final Map<String, Integer> endings = new ConcurrentHashMap<>();
+
     private final Map<String, Set<Instance>> byNode = new ConcurrentHashMap<>();
     private final Map<InetAddress, Set<Instance>> byAddress = new ConcurrentHashMap<>();
 
@@ -131,12 +135,26 @@ public final class ServiceIndex implements AutoCloseable {
         } else {
             before = services.put(label, new Service(instances, snapshots.get(0).revision(), ttlOf(snapshots.get(0))));
         }
+        if ((before == null) != snapshots.isEmpty()) {
+            countEndings(label, before == null ? 1 : -1);
+        }
         if (before != null) {
             Set<Instance> kept = new HashSet<>(instances);
             before.instances().stream()
                     .filter(instance -> !kept.contains(instance))
                     .forEach(this::remove);
         }
+    }
+
+    private void countEndings(String label, int change) {
+        for (int dot = label.indexOf('.'); dot >= 0; dot = label.indexOf('.', dot + 1)) {
+            endings.merge(label.substring(dot + 1), change, (count, more) -> count + more == 0 ? null : count + more);
+        }
+    }
+
+    /** Whether the name of a service ends with a dot and this text. */
+    boolean isEnding(String text) {
+        return endings.containsKey(text);
     }
 
     private static Optional<Duration> ttlOf(ServiceSnapshot snapshot) {

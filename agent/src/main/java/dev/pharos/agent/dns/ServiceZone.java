@@ -103,6 +103,9 @@ public final class ServiceZone implements DnsZone {
             case "addr" -> lookUpAddress(name, type, String.join(".", labels));
             default -> Optional.empty();
         };
+        if (answer.isEmpty() && kind.equals(SERVICE) && datacenter.index().isEnding(String.join(".", labels))) {
+            return Answer.of(List.of(), age);
+        }
         return answer.orElseGet(() -> Answer.noSuchName(age));
     }
 
