@@ -117,6 +117,9 @@ public final class FaultInjectingProxy implements AutoCloseable {
         Socket upstream = new Socket();
         try {
             upstream.connect(server);
+            // Otherwise small messages would wait 40 ms for delayed acknowledgements.
+            upstream.setTcpNoDelay(true);
+            client.setTcpNoDelay(true);
         } catch (IOException unreachable) {
             close(upstream);
             close(client);
