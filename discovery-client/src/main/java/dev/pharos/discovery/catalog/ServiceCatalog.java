@@ -163,6 +163,11 @@ public final class ServiceCatalog implements AutoCloseable {
         return cache.age();
     }
 
+    /** Returns why the registry refuses to send the services, such as a missing permission; empty if it doesn't. */
+    public Optional<String> refusal() {
+        return cache.refusal();
+    }
+
     /** Returns the undecoded keys and values of the latest update. */
     public PrefixSnapshot rawSnapshot() {
         return cache.snapshot();

@@ -7,6 +7,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.cache.CacheFile.SavedSnapshot;
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class PrefixCache implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
     private static final long MIN_CHECK_SECONDS = 5;
 
     /** The checks whether the cache is current take at most this fraction of the time. */
@@ -48,7 +50,8 @@ public final class PrefixCache implements AutoCloseable {
     private final String prefix;
     private final Optional<CacheFileWriter> fileWriter;
     private final Executor callbacks;
-    private final Watcher watcher;
+    private final Client client;
+    private volatile Watcher watcher;
     private final CompletableFuture<PrefixSnapshot> ready = new CompletableFuture<>();
 
     /** Guarded by this, like every change of the snapshot. */
@@ -68,18 +71,60 @@ public final class PrefixCache implements AutoCloseable {
      */
     private volatile long currentAt;
 
+    private volatile String refusal = "";
     private volatile boolean closed;
 
     private PrefixCache(Client client, String prefix, Optional<CacheFileWriter> fileWriter) {
         Optional<SavedSnapshot> toSave = fileWriter.flatMap(CacheFileWriter::load);
+        this.client = client;
         this.prefix = prefix;
         this.fileWriter = fileWriter;
         this.callbacks = client.dispatcher().serialExecutor();
         this.fileSnapshot = toSave.map(SavedSnapshot::snapshot).orElse(PrefixSnapshot.EMPTY);
         this.snapshot = fileSnapshot;
         this.currentAt = openedAt - toSave.map(SavedSnapshot::ageNanos).orElse(0L);
-        this.watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), this::apply);
-        watcher.ready().thenRun(this::check);
+        this.watcher = watch();
+        ready.thenRun(this::check);
+    }
+
+    private Watcher watch() {
+        return client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), new WatchListener() {
+            @Override
+            public void onEvents(WatchBatch batch) {
+                apply(batch);
+            }
+
+            @Override
+            public void onEnd(CallFailedException reason) {
+                onRefused(reason);
+            }
+        });
+    }
+
+    /** A password or a permission can be corrected while the program runs, so a refusal isn't final. */
+    private void onRefused(CallFailedException reason) {
+        if (reason.isClientClosed()) {
+            return;
+        }
+        String message = String.valueOf(reason.getMessage());
+        if (!message.equals(refusal)) {
+            refusal = message;
+            LOG.log(System.Logger.Level.WARNING, "can''t follow the keys of {0}, still trying: {1}", prefix, message);
+        }
+        CompletableFuture.delayedExecutor(MIN_CHECK_SECONDS, TimeUnit.SECONDS, callbacks)
+                .execute(() -> {
+                    if (!closed) {
+                        watcher = watch();
+                        if (closed) {
+                            watcher.close();
+                        }
+                    }
+                });
+    }
+
+    /** Returns why the servers refuse to send the keys, such as a missing permission; empty if they don't. */
+    public Optional<String> refusal() {
+        return Optional.of(refusal).filter(text -> !text.isEmpty());
     }
 
     /** Opens a cache without waiting for its contents; see {@link #ready}. */
@@ -171,6 +216,7 @@ public final class PrefixCache implements AutoCloseable {
                 ? CacheUpdate.between(snapshot, PrefixSnapshot.of(batch))
                 : CacheUpdate.apply(snapshot, batch);
         snapshot = update.after();
+        refusal = "";
         if (batch.origin() == Origin.SNAPSHOT) {
             setCurrentAt(openedAt);
         }
