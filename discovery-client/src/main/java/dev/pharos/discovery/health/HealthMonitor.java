@@ -127,7 +127,7 @@ public final class HealthMonitor implements AutoCloseable {
         Health health = current.health();
         if (health != loggedHealth) {
             Level level = health.isWorseThan(loggedHealth) ? Level.WARNING : Level.INFO;
-            LOG.log(level, "health was {0}, and is {1}", loggedHealth.text(), current.toProbeResult());
+            LOG.log(level, "health is now {0}", current.toProbeResult());
             loggedHealth = health;
         }
     }
