@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The flags of the etcd endpoint. Apart from {@code --follow}, they have the names of {@code etcd grpc-proxy start}.
+ * The flags of the etcd endpoint. Most have the names of {@code etcd grpc-proxy start}.
  */
 final class EndpointFlags {
     static final String DEFAULT_ADDRESS = "127.0.0.1:23790";
@@ -42,6 +42,12 @@ final class EndpointFlags {
 
     @Option(names = "--follow-max-bytes", paramLabel = "BYTES", description = "memory for the copy of one prefix")
     long maxViewBytes = 64 << 20;
+
+    @Option(
+            names = "--max-shared-watches",
+            paramLabel = "NUMBER",
+            description = "different watches that callers can share")
+    int maxSharedWatches = 1000;
 
     @Option(names = "--namespace", paramLabel = "PREFIX", description = "put this before the keys of all callers")
     @Nullable
@@ -185,6 +191,7 @@ final class EndpointFlags {
                         .map(Bytes::fromUtf8)
                         .toList(),
                 requirePositive("--follow-max-bytes", maxViewBytes),
+                maxSharedWatches,
                 new Namespace(Bytes.fromUtf8(given(namespace).orElse(""))),
                 members,
                 logsCalls ? Level.INFO : Level.TRACE);

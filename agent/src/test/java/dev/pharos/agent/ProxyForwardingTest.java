@@ -18,10 +18,15 @@ import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.LockResponse;
@@ -38,6 +43,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -284,5 +290,91 @@ final class ProxyForwardingTest {
 
         assertThatThrownBy(() -> start("grpc-proxy start --listen-addr=" + port + " --endpoints=localhost:" + port))
                 .hasMessageStartingWith("the agent would forward to itself");
+    }
+
+    @Test
+    void a_renewal_that_the_cluster_holds_up_does_not_hold_up_other_clients() throws Exception {
+        CountDownLatch isBlocked = new CountDownLatch(1);
+        Server member = NettyServerBuilder.forAddress(TestAgent.loopback(0))
+                .addService(ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
+                        .addMethod(
+                                LeaseGrpc.getLeaseKeepAliveMethod(),
+                                (call, headers) -> renewUntilLeaseOne(call, isBlocked))
+                        .build())
+                .build()
+                .start();
+        try (TestProxy proxy = TestProxy.start("127.0.0.1:" + member.getPort());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            var healthy = local.keepAliveStream();
+            healthy.send(LeaseKeepAliveRequest.newBuilder().setID(2).build());
+            healthy.next();
+            local.keepAliveStream()
+                    .send(LeaseKeepAliveRequest.newBuilder().setID(1).build());
+            isBlocked.await();
+
+            healthy.send(LeaseKeepAliveRequest.newBuilder().setID(3).build());
+
+            assertThat(healthy.next().getID()).isEqualTo(3);
+        } finally {
+            member.shutdownNow();
+        }
+    }
+
+    private static ServerCall.Listener<LeaseKeepAliveRequest> renewUntilLeaseOne(
+            ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, CountDownLatch isBlocked) {
+        call.sendHeaders(new Metadata());
+        call.request(1);
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(LeaseKeepAliveRequest renewal) {
+                if (renewal.getID() == 1) {
+                    isBlocked.countDown();
+                } else {
+                    call.sendMessage(LeaseKeepAliveResponse.newBuilder()
+                            .setID(renewal.getID())
+                            .build());
+                    call.request(1);
+                }
+            }
+        };
+    }
+
+    @Test
+    void a_watch_that_the_cluster_cancels_gets_the_reason() throws Exception {
+        WatchResponse refusal = WatchResponse.newBuilder()
+                .setCreated(true)
+                .setCanceled(true)
+                .setWatchId(-1)
+                .setCancelReason("too many watchers")
+                .build();
+        Server member = NettyServerBuilder.forAddress(TestAgent.loopback(0))
+                .addService(answering(
+                        KVGrpc.getTxnMethod(),
+                        TxnResponse.newBuilder()
+                                .setHeader(ResponseHeader.newBuilder().setRevision(5))
+                                .build()))
+                .addService(answering(WatchGrpc.getWatchMethod(), refusal))
+                .build()
+                .start();
+        try (TestProxy proxy = TestProxy.start("127.0.0.1:" + member.getPort(), "--follow=a");
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            WatchResponse end = local.watch(prefix("ab").setWatchId(7)).next();
+
+            assertThat(end.getWatchId()).isEqualTo(7);
+            assertThat(end.getCancelReason()).isEqualTo("too many watchers");
+        } finally {
+            member.shutdownNow();
+        }
+    }
+
+    private static <Q, A> ServerServiceDefinition answering(MethodDescriptor<Q, A> method, A response) {
+        return ServerServiceDefinition.builder(method.getServiceName())
+                .addMethod(method, (call, headers) -> {
+                    call.sendHeaders(new Metadata());
+                    call.sendMessage(response);
+                    call.close(Status.OK, new Metadata());
+                    return new ServerCall.Listener<>() {};
+                })
+                .build();
     }
 }

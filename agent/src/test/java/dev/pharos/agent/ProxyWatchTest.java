@@ -8,6 +8,8 @@ import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.proto.etcdserverpb.WatchCancelRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.net.URI;
 import java.nio.file.Path;
@@ -39,7 +41,7 @@ final class ProxyWatchTest {
     void start(@TempDir Path folder) throws InterruptedException {
         cluster = LocalCluster.start(folder);
         network = FaultInjectingProxy.forServer(cluster.endpoint());
-        proxy = TestProxy.start(network.endpoint(), "--follow=app/");
+        proxy = TestProxy.start(network.endpoint(), "--follow=app/", "--max-shared-watches=20");
         direct = RawClient.connect(cluster.endpoint());
         local = RawClient.connect(proxy.endpoint());
         proxy.awaitMetric("live_views", 1);
@@ -183,7 +185,7 @@ final class ProxyWatchTest {
         WatchStream stream = local.watch(prefix("a"));
         direct.put("app/old", "x");
         direct.put("a", "1");
-        stream.events(1);
+        stream.events(2);
 
         cluster.member(0).stop();
         DurableDirectories.remove(cluster.member(0).dataDir());
@@ -247,6 +249,36 @@ final class ProxyWatchTest {
                 }
                 seen++;
             }
+        }
+    }
+
+    @Test
+    void watches_beyond_the_shared_ones_take_one_stream_and_also_survive_a_break() throws Exception {
+        List<String> keys =
+                IntStream.range(100, 200).mapToObj(number -> "k" + number).toList();
+        WatchStream stream = local.watchStream();
+        keys.forEach(key -> stream.create(prefix(key)));
+        awaitWatchersOnCluster(keys.size());
+        assertThat(TestProxy.metric(
+                        URI.create(cluster.clientUrl()).getPort(), "etcd_debugging_mvcc_watch_stream_total"))
+                .isEqualTo(1 + 20 + 1);
+        stream.send(WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(99))
+                .build());
+        assertThat(stream.next().getCanceled()).isTrue();
+        awaitWatchersOnCluster(keys.size() - 1);
+
+        for (String value : List.of("before", "after")) {
+            long revision = direct.putAll(keys, value);
+            assertThat(stream.events(99))
+                    .containsExactlyInAnyOrderElementsOf(keys.stream()
+                            .limit(99)
+                            .map(key -> key + "=" + value)
+                            .toList());
+            direct.put("other", "x");
+            stream.requestProgress();
+            assertThat(stream.next().getHeader().getRevision()).isEqualTo(revision + 1);
+            network.breakConnections();
         }
     }
 }

@@ -53,11 +53,13 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
      *
      * @param followed prefixes that get a view, as callers name them
      * @param maxViewBytes of each view
+     * @param maxSharedWatches on the cluster, each of which takes a stream
      * @param members how it appears in member lists; empty to list the cluster's members
      */
     public record Options(
             List<Bytes> followed,
             long maxViewBytes,
+            int maxSharedWatches,
             Namespace namespace,
             Optional<ProxyMembers.Options> members,
             Level callLogLevel) {}
@@ -81,7 +83,7 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
         this.probes = new ReadProbes(upstream);
         this.views = new ViewReads(upstream, probes, followed, options.maxViewBytes());
         this.watches = new SharedWatches(
-                upstream, probes, followed.stream().map(KeyRange::prefix).toList());
+                upstream, probes, followed.stream().map(KeyRange::prefix).toList(), options.maxSharedWatches());
         this.renewals = new SharedRenewals(upstream);
         this.members =
                 options.members().map(own -> new ProxyMembers(client, own)).orElse(null);

@@ -9,6 +9,7 @@ import dev.pharos.agent.relay.Upstream;
 import dev.pharos.agent.view.ViewReads;
 import dev.pharos.client.channel.ForwardedCall;
 import dev.pharos.client.channel.LeaderRequirement;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -17,7 +18,6 @@ import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import io.grpc.ClientCall;
 import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -37,8 +37,7 @@ final class ForwardingCall extends LocalCall {
 
     private final EtcdMethod method;
     private final Metadata headers;
-    private final Optional<Deadline> deadline =
-            Optional.ofNullable(Context.current().getDeadline());
+    private final Context context = Context.current();
     private final Upstream upstream;
     private final ViewReads views;
 
@@ -69,7 +68,7 @@ final class ForwardingCall extends LocalCall {
                 requiresLeader() ? LeaderRequirement.REQUIRED : leader,
                 retryPolicy,
                 Upstream.MAX_WAIT,
-                deadline);
+                Optional.ofNullable(context.getDeadline()));
         forwarded = upstream.channel().forward(method.descriptor(), options, new ResponseListener());
         forwarded.request(1);
         return forwarded;
@@ -171,6 +170,14 @@ final class ForwardingCall extends LocalCall {
         }
     }
 
+    /** Only reads can be refused for their size: a write has been applied when its response arrives. */
+    private boolean admitRead(int responseBytes) {
+        if (!isEnded() && !upstream.tryHoldResponse(responseBytes, context)) {
+            end(EtcdError.TOO_MANY_REQUESTS.toStatus());
+        }
+        return !isEnded();
+    }
+
     private static long revisionOf(byte[] response) {
         try {
             CodedInputStream fields = CodedInputStream.newInstance(response);
@@ -210,8 +217,15 @@ final class ForwardingCall extends LocalCall {
 
         @Override
         public void answer(RangeResponse response) {
-            send(response.toByteArray());
-            end(Status.OK);
+            if (admitRead(response.getSerializedSize())) {
+                send(response.toByteArray());
+                end(Status.OK);
+            }
+        }
+
+        @Override
+        public void fail(Status status, Metadata trailers) {
+            end(status, trailers);
         }
 
         @Override
@@ -228,8 +242,12 @@ final class ForwardingCall extends LocalCall {
 
         @Override
         public void onMessage(byte[] response) {
+            upstream.markAnswered();
             if (method.isUnary()) {
                 upstream.observeRevision(revisionOf(response));
+            }
+            if (method.is(EtcdMethod.RANGE) && !admitRead(response.length)) {
+                return;
             }
             send(response);
             wantsResponse = true;

@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import dev.pharos.client.kv.Namespace;
-import dev.pharos.wire.error.GrpcRefusal;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -55,27 +54,26 @@ record NamespaceRewriter(Namespace namespace) {
             ServerCall<byte[], byte[]> outgoing = new SimpleForwardingServerCall<>(call) {
                 @Override
                 public void sendMessage(byte[] response) {
-                    super.sendMessage(
-                            removePrefix(parse(responseType, response)).toByteArray());
+                    super.sendMessage(rewrite(responseType, response, NamespaceRewriter.this::removePrefix));
                 }
             };
             return new SimpleForwardingServerCallListener<>(handler.startCall(outgoing, headers)) {
                 @Override
                 public void onMessage(byte[] request) {
-                    super.onMessage(addPrefix(parse(requestType, request)).toByteArray());
+                    super.onMessage(rewrite(requestType, request, NamespaceRewriter.this::addPrefix));
                 }
             };
         };
     }
 
-    private static Message parse(Descriptor type, byte[] message) {
+    /** What can't be parsed must not pass unchanged. It becomes a cut-off message, which its receiver refuses. */
+    private static byte[] rewrite(Descriptor type, byte[] message, UnaryOperator<Message> change) {
         try {
             CodedInputStream fields = CodedInputStream.newInstance(message);
             fields.setRecursionLimit(MAX_DEPTH);
-            return DynamicMessage.parseFrom(type, fields);
+            return change.apply(DynamicMessage.parseFrom(type, fields)).toByteArray();
         } catch (IOException malformed) {
-            throw GrpcRefusal.malformedRequest(String.valueOf(malformed.getMessage()))
-                    .asRuntimeException();
+            return new byte[] {(byte) 0x80};
         }
     }
 

@@ -16,7 +16,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +34,16 @@ final class SharedRenewals {
     private static final int MAX_ATTEMPTS = 3;
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(50);
 
+    private static final Duration OVERDUE = Duration.ofMillis(250);
+
     private record Renewal(LocalStream client, LeaseKeepAliveRequest request) {}
 
     private final Upstream upstream;
+
+    /** The streams that new clients join. */
     private final Map<Caller, SharedStream> streams = new HashMap<>();
+
+    private int streamCount;
 
     SharedRenewals(Upstream upstream) {
         this.upstream = upstream;
@@ -47,19 +57,24 @@ final class SharedRenewals {
 
     /** Returns the number of streams to the cluster. */
     int streamCount() {
-        return streams.size();
+        return streamCount;
+    }
+
+    private SharedStream join(Caller caller, LocalStream client) {
+        SharedStream stream = streams.computeIfAbsent(caller, SharedStream::new);
+        stream.clients.add(client);
+        return stream;
     }
 
     private final class LocalStream extends LocalCall {
-        private final SharedStream shared;
+        private SharedStream shared;
         private int openRenewals;
         private boolean wantsRequest;
         private boolean isHalfClosed;
 
         LocalStream(ServerCall<byte[], byte[]> call, Metadata headers) {
             super(call, headers);
-            shared = streams.computeIfAbsent(caller(), SharedStream::new);
-            shared.clients++;
+            shared = join(caller(), this);
         }
 
         void start() {
@@ -103,34 +118,33 @@ final class SharedRenewals {
             onReady();
         }
 
-        void fail(Status status, Metadata trailers) {
-            Metadata copy = new Metadata();
-            copy.merge(trailers);
-            end(status, copy);
-        }
-
-        boolean isGone() {
-            return isEnded();
-        }
-
         @Override
         protected void onEnded() {
             shared.remove(this);
         }
     }
 
-    /** Servers answer renewals in their order, and end the stream at the first one that they refuse. */
+    /**
+     * Servers answer renewals in their order, and end the stream at the first one that they refuse. The renewal of an
+     * expired lease waits for its revocation, so a client whose answer is overdue keeps the stream, and the others
+     * move.
+     */
     private final class SharedStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
         private final Caller caller;
+        private final Set<LocalStream> clients = new HashSet<>();
         private final Deque<Renewal> unsent = new ArrayDeque<>();
+
+        /** May have renewals of clients that have left. */
         private final Deque<Renewal> unanswered = new ArrayDeque<>();
+
         private @Nullable ForwardedCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
         private boolean wasConnected;
+        private boolean isCheckScheduled;
         private int failedAttempts;
-        private int clients;
 
         SharedStream(Caller caller) {
             this.caller = caller;
+            streamCount++;
         }
 
         void add(Renewal renewal) {
@@ -141,8 +155,10 @@ final class SharedRenewals {
         /** Renewals of a client that is gone would keep its lease alive for longer than it has asked for. */
         void remove(LocalStream client) {
             unsent.removeIf(renewal -> renewal.client() == client);
-            if (--clients == 0) {
-                streams.remove(caller);
+            if (clients.remove(client) && clients.isEmpty()) {
+                streams.remove(caller, this);
+                streamCount--;
+                unanswered.clear();
                 if (call != null) {
                     call.cancel();
                 }
@@ -160,6 +176,41 @@ final class SharedRenewals {
                 unanswered.add(unsent.remove());
                 call.send(unanswered.getLast().request());
             }
+            scheduleCheck();
+        }
+
+        private void scheduleCheck() {
+            Renewal oldest = unanswered.peek();
+            if (oldest != null && !isCheckScheduled) {
+                isCheckScheduled = true;
+                upstream.later(OVERDUE, () -> {
+                    isCheckScheduled = false;
+                    if (isOldest(oldest)) {
+                        moveAllBut(oldest.client());
+                    }
+                    scheduleCheck();
+                });
+            }
+        }
+
+        // Equal renewals of one client follow each other, so only the identity shows whether one was answered.
+        @SuppressWarnings("ReferenceEquality")
+        private boolean isOldest(Renewal renewal) {
+            return unanswered.peek() == renewal;
+        }
+
+        private void moveAllBut(LocalStream blocking) {
+            streams.remove(caller, this);
+            List<Renewal> open = Stream.concat(unanswered.stream(), unsent.stream())
+                    .filter(renewal -> renewal.client() != blocking && clients.contains(renewal.client()))
+                    .toList();
+            for (LocalStream client : List.copyOf(clients)) {
+                if (client != blocking) {
+                    remove(client);
+                    client.shared = join(caller, client);
+                }
+            }
+            open.forEach(renewal -> renewal.client().shared.add(renewal));
         }
 
         @Override
@@ -174,7 +225,7 @@ final class SharedRenewals {
                 call.request(1);
             }
             Renewal answered = unanswered.poll();
-            if (answered != null) {
+            if (answered != null && clients.contains(answered.client())) {
                 answered.client().answer(response);
             }
         }
@@ -186,11 +237,12 @@ final class SharedRenewals {
                 unsent.addFirst(unanswered.removeLast());
             }
             Renewal first = unsent.peek();
+            unsent.removeIf(renewal -> !clients.contains(renewal.client()));
             if (first == null) {
                 return;
             }
             if (!status.isOk() && !RetryPolicy.STREAM.retries(status)) {
-                first.client().fail(status, trailers);
+                first.client().end(status, trailers);
             } else if (!wasConnected || ++failedAttempts >= MAX_ATTEMPTS) {
                 failedAttempts = 0;
                 Status failure =
@@ -199,9 +251,8 @@ final class SharedRenewals {
                         .map(Renewal::client)
                         .distinct()
                         .toList()
-                        .forEach(client -> client.fail(failure, trailers));
+                        .forEach(client -> client.end(failure, trailers));
             }
-            unsent.removeIf(renewal -> renewal.client().isGone());
             upstream.later(RECONNECT_DELAY, this::flush);
         }
     }

@@ -36,12 +36,12 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
         return requiresLeader;
     }
 
-    protected final boolean isEnded() {
+    public final boolean isEnded() {
         return isEnded;
     }
 
     /** Whether the client takes another response without buffering. */
-    protected final boolean isReady() {
+    public final boolean isReady() {
         return !isEnded && call.isReady();
     }
 
@@ -80,10 +80,13 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
         end(status, new Metadata());
     }
 
-    protected final void end(Status status, Metadata trailers) {
+    /** Doesn't change the trailers, so several calls may end with the same ones. */
+    public final void end(Status status, Metadata trailers) {
         if (!isEnded) {
             isEnded = true;
-            call.close(status, trailers);
+            Metadata copy = new Metadata();
+            copy.merge(trailers);
+            call.close(status, copy);
             onEnded();
         }
     }

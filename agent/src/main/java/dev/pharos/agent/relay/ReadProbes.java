@@ -84,7 +84,7 @@ public final class ReadProbes {
      *
      * @param header has the revision; empty unless the status is OK
      */
-    public record Result(Status status, ResponseHeader header) {
+    public record Result(Status status, Metadata trailers, ResponseHeader header) {
         /** Whether no member has answered, so that nothing is known about the caller's permissions. */
         public boolean isUnavailable() {
             return status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
@@ -152,7 +152,10 @@ public final class ReadProbes {
             } else {
                 send(probe);
             }
-            Result result = new Result(status, header);
+            Result result = new Result(status, trailers, header);
+            if (!result.isUnavailable()) {
+                upstream.markAnswered();
+            }
             callbacks.forEach(callback -> callback.accept(result));
         }
     }

@@ -5,6 +5,7 @@ import dev.pharos.client.channel.ForwardedCall;
 import dev.pharos.client.channel.LeaderRequirement;
 import dev.pharos.wire.error.RetryPolicy;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -20,9 +21,14 @@ public final class Upstream {
      */
     public static final Duration MAX_WAIT = Duration.ofSeconds(4);
 
+    private static final int SMALL_RESPONSE_BYTES = 16 << 10;
+    private static final long MAX_HELD_RESPONSE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     private final ClusterChannel channel;
     private final EventLoop loop;
     private long newestRevision;
+    private long heldResponseBytes;
+    private boolean isAway;
 
     public Upstream(ClusterChannel channel) {
         this.channel = channel;
@@ -50,6 +56,32 @@ public final class Upstream {
                 new ForwardedCall.Options(
                         caller.toHeaders(), LeaderRequirement.REQUIRED, RetryPolicy.STREAM, MAX_WAIT, Optional.empty()),
                 listener);
+    }
+
+    /** Whether a member has been asked in vain, and none has answered since. */
+    public boolean isAway() {
+        return isAway;
+    }
+
+    public void markAway() {
+        isAway = true;
+    }
+
+    public void markAnswered() {
+        isAway = false;
+    }
+
+    /** Counts a response until its call has ended. Returns false if slow clients hold too much memory already. */
+    public boolean tryHoldResponse(int bytes, Context call) {
+        if (bytes < SMALL_RESPONSE_BYTES) {
+            return true;
+        }
+        if (heldResponseBytes > 0 && heldResponseBytes + bytes > MAX_HELD_RESPONSE_BYTES) {
+            return false;
+        }
+        heldResponseBytes += bytes;
+        call.addListener(ended -> heldResponseBytes -= bytes, loop);
+        return true;
     }
 
     /** Returns the highest revision that a local client has been told of. No later read may be older. */

@@ -48,11 +48,12 @@ final class PrefixView {
     private static final System.Logger LOG = System.getLogger(PrefixView.class.getName());
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TOO_LARGE_DELAY = Duration.ofMinutes(10);
+    private static final Duration MAX_STALL = Duration.ofSeconds(5);
     private static final Duration PROGRESS_RETRY = Duration.ofMillis(20);
     private static final long MAX_CATCH_UP_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int PAGE_BYTES = 4 << 20;
     private static final int FIRST_PAGE_KEYS = 16;
-    private static final int MAX_PAGE_KEYS = 10_000;
+    private static final int MAX_PAGE_KEYS = 1000;
     private static final long ALL_WATCHES = -1;
     private static final Pattern VERSION = Pattern.compile("3\\.(\\d{1,4})\\.(\\d{1,4}).*");
 
@@ -70,6 +71,7 @@ final class PrefixView {
     /** Has the revision of the entries. */
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
+    private long changedNanos;
     private @Nullable ViewWatch watch;
     private boolean isWaitCheckScheduled;
     private String loggedProblem = "";
@@ -103,6 +105,15 @@ final class PrefixView {
         return header;
     }
 
+    /** Returns when the keys last changed, by {@link System#nanoTime}. */
+    long changedNanos() {
+        return changedNanos;
+    }
+
+    boolean hasWriteAfter(KeyRange range, long revision) {
+        return entries == null || entries.hasWriteAfter(range, revision);
+    }
+
     Optional<RangeResponse> read(RangeRequest request) {
         return Optional.ofNullable(entries)
                 .map(loaded -> loaded.read(request).setHeader(header).build());
@@ -133,7 +144,9 @@ final class PrefixView {
             return;
         }
         long now = System.nanoTime();
-        watch.isStalled = waiters.stream().anyMatch(waiter -> now - waiter.deadlineNanos() > 0);
+        if (waiters.stream().anyMatch(waiter -> now - waiter.deadlineNanos() > 0)) {
+            watch.markStalled();
+        }
         watch.isProgressPending = false;
         watch.requestProgress();
         releaseWaiters();
@@ -176,6 +189,8 @@ final class PrefixView {
                 if (revision < revisionBefore) {
                     upstream.resetRevision(revision);
                 }
+                upstream.markAnswered();
+                changedNanos = System.nanoTime();
                 entries = loaded;
                 header = page.getHeader().toBuilder().setRevision(revision).build();
                 watch = new ViewWatch();
@@ -211,7 +226,7 @@ final class PrefixView {
     private void stopWatch(String problem) {
         if (!problem.equals(loggedProblem) && !upstream.loop().isShuttingDown()) {
             loggedProblem = problem;
-            LOG.log(Level.WARNING, "can''t follow {0} for now, so its reads go to the cluster: {1}", prefix, problem);
+            LOG.log(Level.WARNING, "the copy of {0} isn''t kept current for now: {1}", prefix, problem);
         }
         ViewWatch stopped = watch;
         watch = null;
@@ -236,6 +251,7 @@ final class PrefixView {
         private final RequestStream<WatchRequest> stream;
         private boolean isCreated;
         private boolean isStalled;
+        private long stalls;
         private boolean hasExactProgress;
         private boolean isProgressPending;
 
@@ -249,6 +265,17 @@ final class PrefixView {
                             .setStartRevision(header.getRevision() + 1)
                             .setProgressNotify(true))
                     .build());
+        }
+
+        /** The next response ends the stall, but for a quiet prefix there may be none. */
+        void markStalled() {
+            isStalled = true;
+            long stall = ++stalls;
+            upstream.later(MAX_STALL, () -> {
+                if (watch == this && isStalled && stalls == stall) {
+                    retry("the member doesn't report the progress of its watch");
+                }
+            });
         }
 
         void requestProgress() {
@@ -301,6 +328,7 @@ final class PrefixView {
         private void advance(SortedEntries current, WatchResponse response) {
             long revision = response.getHeader().getRevision();
             for (Event event : response.getEventsList()) {
+                changedNanos = System.nanoTime();
                 current.apply(event);
                 revision = event.getKv().getModRevision();
             }

@@ -82,6 +82,11 @@ final class SortedEntries {
         return response;
     }
 
+    /** Whether any of these keys was written after a revision. */
+    boolean hasWriteAfter(KeyRange keys, long revision) {
+        return select(keys).stream().anyMatch(entry -> entry.getModRevision() > revision);
+    }
+
     private Collection<KeyValue> select(KeyRange keys) {
         if (keys.isSingle()) {
             KeyValue entry = entries.get(keys.key());

@@ -11,11 +11,11 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,23 +23,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers range requests from the views of the followed prefixes, for callers that may read the whole prefix. The
- * cluster answers everything else, including all errors.
+ * cluster answers everything else, including all refusals.
  *
  * <ul>
  *   <li>A linearizable read asks the cluster for the caller's permission and the current revision, and waits until the
  *       view has that revision.
  *   <li>A serializable read relies on a permission for a second. It waits until the view has every revision that a
  *       local client has been told of, so clients see their own writes.
- *   <li>While no member answers, serializable reads use the last view and the last permission, as a member does that is
- *       cut off from the others.
- * </ul>
+ *   <li>While no member answers, serializable reads use the last view. The last permission may be old, so it only
+ * covers values that were written before it was checked, or just after. </ul>
  */
 public final class ViewReads {
     private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STALE_PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Duration AWAY_AFTER = Duration.ofSeconds(1);
+    private static final Duration BACKGROUND_INTERVAL = Duration.ofMillis(500);
     private static final int MAX_PERMISSIONS = 10_000;
 
-    /** A range request of a local client. Exactly one of {@link #answer} and {@link #forward} is called. */
+    /** A range request of a local client. Exactly one of the last three methods is called. */
     public interface Read {
         RangeRequest request();
 
@@ -50,11 +51,19 @@ public final class ViewReads {
 
         void answer(RangeResponse response);
 
+        void fail(Status status, Metadata trailers);
+
         /** Passes the request to the cluster. */
         void forward();
     }
 
-    private record Permission(boolean isGranted, long checkedNanos, long authChanges) {}
+    /**
+     * What the cluster has said about a caller and a view.
+     *
+     * @param revision of the cluster at that time
+     * @param askedNanos no later than the check
+     */
+    private record Permission(boolean isGranted, long revision, long askedNanos, long authChanges) {}
 
     private final Upstream upstream;
     private final ReadProbes probes;
@@ -64,11 +73,7 @@ public final class ViewReads {
             .executor(Runnable::run)
             .build();
 
-    /** The permissions that are being checked while the cluster is away. */
-    private final Set<Probe> rechecks = new HashSet<>();
-
     private long authChanges;
-    private boolean isClusterAway;
     private long localReads;
     private long staleReads;
 
@@ -88,17 +93,26 @@ public final class ViewReads {
 
     public void start() {
         views.forEach(PrefixView::load);
-        views.forEach(this::checkAnonymous);
+        views.forEach(this::checkInBackground);
     }
 
-    /** In a cluster without users, this lets a program read during an outage even if it has never read before. */
-    private void checkAnonymous(PrefixView view) {
-        Probe probe = Probe.of(Caller.ANONYMOUS, view.keys(), Consistency.SERIALIZABLE);
-        check(probe, result -> {
-            if (result.isUnavailable()) {
-                upstream.later(AWAY_AFTER, () -> checkAnonymous(view));
-            }
-        });
+    /**
+     * Notices the end of an outage. In a cluster without users, it also lets a program read during the next one, even
+     * if it has never read before. Tokens aren't checked in the background, because that would keep them from expiring.
+     */
+    private void checkInBackground(PrefixView view) {
+        Probe probe = permissionProbe(Caller.ANONYMOUS, view);
+        Permission known = permissions.getIfPresent(probe);
+        Runnable repeat = () -> upstream.later(BACKGROUND_INTERVAL, () -> checkInBackground(view));
+        if (known == null || upstream.isAway() || (known.isGranted() && view.changedNanos() - known.askedNanos() > 0)) {
+            check(probe, probe, result -> repeat.run());
+        } else {
+            repeat.run();
+        }
+    }
+
+    private static Probe permissionProbe(Caller caller, PrefixView view) {
+        return Probe.of(caller, view.keys(), Consistency.SERIALIZABLE);
     }
 
     /** Returns the number of reads that the views have answered. */
@@ -122,18 +136,31 @@ public final class ViewReads {
     }
 
     public void read(Read read) {
-        RangeRequest request = read.request();
-        KeyRange keys = KeyRange.from(request.getKey(), request.getRangeEnd());
-        PrefixView view = findView(keys);
-        if (view == null || !SortedEntries.canAnswer(request)) {
+        PrefixView view = findView(keysOf(read));
+        if (view == null || !SortedEntries.canAnswer(read.request())) {
             read.forward();
-        } else if (request.getSerializable()) {
-            readSerializable(read, view);
-        } else if (view.isLive()) {
-            readLinearizable(read, view);
-        } else {
-            read.forward();
+            return;
         }
+        Probe probe = permissionProbe(read.caller(), view);
+        Permission known = permissions.getIfPresent(probe);
+        boolean isFresh = known != null
+                && known.authChanges() == authChanges
+                && System.nanoTime() - known.askedNanos() < PERMISSION_NANOS;
+        if (known != null && isFresh && !known.isGranted()) {
+            read.forward();
+        } else if (!read.request().getSerializable()) {
+            readLinearizable(read, view, probe);
+        } else if (isFresh && view.isLive()) {
+            answerWhenCurrent(read, view, probe);
+        } else if (upstream.isAway()) {
+            answerStale(read, view, probe);
+        } else {
+            checkAndRead(read, view, probe);
+        }
+    }
+
+    private static KeyRange keysOf(Read read) {
+        return KeyRange.from(read.request().getKey(), read.request().getRangeEnd());
     }
 
     private @Nullable PrefixView findView(KeyRange keys) {
@@ -145,67 +172,43 @@ public final class ViewReads {
         return null;
     }
 
-    private void readLinearizable(Read read, PrefixView view) {
-        Probe permission = Probe.of(read.caller(), view.keys(), Consistency.SERIALIZABLE);
-        Permission known = permissions.getIfPresent(permission);
-        if (known != null && !known.isGranted() && isFresh(known)) {
+    private void readLinearizable(Read read, PrefixView view, Probe permission) {
+        if (!view.isLive()) {
             read.forward();
             return;
         }
-        long changesBefore = authChanges;
-        probes.ask(Probe.of(read.caller(), view.keys(), Consistency.LINEARIZABLE), result -> {
-            remember(permission, result, changesBefore);
-            if (!result.status().isOk()
+        check(Probe.of(read.caller(), view.keys(), Consistency.LINEARIZABLE), permission, result -> {
+            long revision = result.header().getRevision();
+            if (result.status().getCode() == Status.Code.UNAVAILABLE) {
+                read.fail(result.status(), result.trailers());
+            } else if (!result.status().isOk()
                     || result.header().getClusterId() != view.header().getClusterId()) {
                 read.forward();
-                return;
-            }
-            long revision = result.header().getRevision();
-            view.awaitRevision(revision, () -> {
-                if (view.hasReached(revision)) {
-                    answer(read, view);
-                } else {
-                    read.forward();
-                }
-            });
-        });
-    }
-
-    private void readSerializable(Read read, PrefixView view) {
-        Probe probe = Probe.of(read.caller(), view.keys(), Consistency.SERIALIZABLE);
-        Permission known = permissions.getIfPresent(probe);
-        if (known != null && isFresh(known) && view.isLive()) {
-            if (known.isGranted()) {
-                answerWhenCurrent(read, view, probe);
             } else {
-                read.forward();
+                view.awaitRevision(revision, () -> {
+                    if (view.hasReached(revision)) {
+                        answer(read, view);
+                    } else {
+                        read.forward();
+                    }
+                });
             }
-        } else if (known != null && isClusterAway) {
-            answerStale(read, view, probe);
-            if (rechecks.add(probe)) {
-                check(probe, result -> rechecks.remove(probe));
-            }
-        } else {
-            checkAndRead(read, view, probe);
-        }
+        });
     }
 
     /** The probe may wait for a member much longer than a read should. */
     private void checkAndRead(Read read, PrefixView view, Probe probe) {
-        Future<?> timeout = upstream.loop()
-                .schedule(
-                        () -> {
-                            isClusterAway = true;
-                            answerStale(read, view, probe);
-                        },
-                        AWAY_AFTER.toNanos(),
-                        TimeUnit.NANOSECONDS);
-        check(probe, result -> {
+        Runnable giveUp = () -> {
+            upstream.markAway();
+            answerStale(read, view, probe);
+        };
+        Future<?> timeout = upstream.loop().schedule(giveUp, AWAY_AFTER.toNanos(), TimeUnit.NANOSECONDS);
+        check(probe, probe, result -> {
             if (!timeout.cancel(false)) {
                 return;
             }
             if (result.isUnavailable()) {
-                answerStale(read, view, probe);
+                giveUp.run();
             } else if (result.status().isOk() && view.isLive()) {
                 answerWhenCurrent(read, view, probe);
             } else {
@@ -229,7 +232,11 @@ public final class ViewReads {
 
     private void answerStale(Read read, PrefixView view, Probe probe) {
         Permission known = permissions.getIfPresent(probe);
-        if (known != null && known.isGranted() && known.authChanges() == authChanges && !read.refusesStale()) {
+        boolean isAllowed = known != null
+                && known.isGranted()
+                && (view.changedNanos() - known.askedNanos() < STALE_PERMISSION_NANOS
+                        || !view.hasWriteAfter(keysOf(read), known.revision()));
+        if (isAllowed && !read.refusesStale()) {
             staleReads++;
             answer(read, view);
         } else {
@@ -248,23 +255,18 @@ public final class ViewReads {
         }
     }
 
-    private boolean isFresh(Permission permission) {
-        return permission.authChanges() == authChanges
-                && System.nanoTime() - permission.checkedNanos() < PERMISSION_NANOS;
-    }
-
-    private void check(Probe probe, Consumer<ReadProbes.Result> callback) {
+    /** Sends a probe, and remembers its result as the permission that another one stands for. */
+    private void check(Probe probe, Probe permission, Consumer<ReadProbes.Result> callback) {
+        long askedNanos = System.nanoTime();
         long changesBefore = authChanges;
         probes.ask(probe, result -> {
-            isClusterAway = result.isUnavailable();
-            remember(probe, result, changesBefore);
+            if (!result.isUnavailable()) {
+                permissions.put(
+                        permission,
+                        new Permission(
+                                result.status().isOk(), result.header().getRevision(), askedNanos, changesBefore));
+            }
             callback.accept(result);
         });
-    }
-
-    private void remember(Probe probe, ReadProbes.Result result, long changesBefore) {
-        if (!result.isUnavailable()) {
-            permissions.put(probe, new Permission(result.status().isOk(), System.nanoTime(), changesBefore));
-        }
     }
 }

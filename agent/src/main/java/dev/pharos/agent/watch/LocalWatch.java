@@ -1,6 +1,7 @@
 package dev.pharos.agent.watch;
 
 import dev.pharos.agent.watch.WatchFeed.Topic;
+import dev.pharos.wire.error.WatchCancelReason;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest.FilterType;
@@ -11,8 +12,10 @@ import dev.pharos.wire.value.KeyRange;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +33,18 @@ final class LocalWatch implements WatchFeed.Subscriber {
     /** The cluster sends no progress notification for a busy feed, even if none of its events are for this watch. */
     private static final long NOTIFY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final Set<WatchCancelReason> AUTH_REASONS = EnumSet.of(
+            WatchCancelReason.PERMISSION_DENIED,
+            WatchCancelReason.INVALID_AUTH_TOKEN,
+            WatchCancelReason.AUTH_OLD_REVISION,
+            WatchCancelReason.USER_EMPTY);
+
     private final LocalWatchStream stream;
     private final SharedWatches watches;
     private final WatchCreateRequest request;
     private final KeyRange keys;
-    private final Topic topic;
 
+    private Topic topic;
     private @Nullable WatchFeed feed;
     private long nextRevision;
 
@@ -113,12 +122,21 @@ final class LocalWatch implements WatchFeed.Subscriber {
     }
 
     private void join(long startOfNewFeed) {
-        moveTo(watches.find(topic, nextRevision).orElseGet(() -> watches.open(topic, startOfNewFeed)));
+        // After a failure, only the creation of a feed shows whether the cluster still has the same history.
+        moveTo(watches.find(topic, nextRevision)
+                .filter(candidate -> beforeFailure == null || !candidate.isConnected())
+                .findFirst()
+                .orElseGet(() -> openFeed(startOfNewFeed)));
+    }
+
+    private WatchFeed openFeed(long startRevision) {
+        return watches.openShared(topic, startRevision)
+                .orElseGet(() -> watches.openPrivate(stream.privateFeedStream(), topic.withKeys(keys), startRevision));
     }
 
     /** Lets the cluster say whether the start is compacted, even if another feed still has the events. */
     void subscribeAlone() {
-        moveTo(watches.open(topic, nextRevision));
+        moveTo(openFeed(nextRevision));
     }
 
     private void moveTo(WatchFeed next) {
@@ -249,25 +267,41 @@ final class LocalWatch implements WatchFeed.Subscriber {
         }
         boolean isCaughtUp = nextRevision >= source.firstRevision()
                 && source.eventsFrom(nextRevision).isEmpty();
-        if (isCaughtUp && nextRevision <= source.revision() + 1 && stream.canRespond()) {
+        if (isCaughtUp && nextRevision <= source.revision() + 1 && stream.isReady()) {
             nextRevision = source.revision() + 1;
             send(response(source, source.revision()));
         }
     }
 
     @Override
-    public void onCompacted(long compactRevision) {
+    public void onCanceled(WatchResponse response) {
         feed = null;
         if (isClosed) {
             return;
         }
-        if (nextRevision < compactRevision && resumeRevision >= compactRevision) {
-            nextRevision = resumeRevision;
-        }
-        if (nextRevision >= compactRevision) {
+        if (response.getCompactRevision() > 0) {
+            onCompacted(response);
+        } else if (WatchCancelReason.withText(response.getCancelReason())
+                .filter(AUTH_REASONS::contains)
+                .isPresent()) {
+            stream.interrupt("the cluster has refused to continue a watch: " + response.getCancelReason());
+        } else if (!topic.keys().equals(keys)) {
+            // The other keys of the feed may be the reason.
+            topic = topic.withKeys(keys);
             subscribe();
         } else {
-            stream.cancelCompacted(this, compactRevision);
+            stream.cancel(this, response);
+        }
+    }
+
+    private void onCompacted(WatchResponse response) {
+        if (nextRevision < response.getCompactRevision() && resumeRevision >= response.getCompactRevision()) {
+            nextRevision = resumeRevision;
+        }
+        if (nextRevision >= response.getCompactRevision()) {
+            subscribe();
+        } else {
+            stream.cancel(this, response);
         }
     }
 

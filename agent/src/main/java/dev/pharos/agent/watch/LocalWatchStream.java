@@ -46,6 +46,7 @@ final class LocalWatchStream extends LocalCall {
     /** Has the highest revision that the client has been sent. */
     private ResponseHeader newestHeader = ResponseHeader.getDefaultInstance();
 
+    private @Nullable FeedStream privateFeeds;
     private @Nullable ProgressRequest progress;
 
     private long nextId;
@@ -110,8 +111,11 @@ final class LocalWatchStream extends LocalCall {
         onReady();
     }
 
-    boolean canRespond() {
-        return isReady();
+    FeedStream privateFeedStream() {
+        if (privateFeeds == null || privateFeeds.isClosed()) {
+            privateFeeds = new FeedStream(upstream, caller());
+        }
+        return privateFeeds;
     }
 
     void respond(WatchResponse.Builder response) {
@@ -157,7 +161,7 @@ final class LocalWatchStream extends LocalCall {
             } else if (result.status().getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 interrupt("the cluster doesn't answer");
             } else {
-                end(result.status());
+                end(result.status(), result.trailers());
             }
         });
     }
@@ -215,10 +219,12 @@ final class LocalWatchStream extends LocalCall {
         finishRequest();
     }
 
-    void cancelCompacted(LocalWatch watch, long compactRevision) {
+    /** Passes on why the cluster has cancelled a watch. */
+    void cancel(LocalWatch watch, WatchResponse reason) {
         respond(remove(watch)
-                .setHeader(newestHeader.toBuilder().clearRevision())
-                .setCompactRevision(compactRevision));
+                .setHeader(reason.getHeader())
+                .setCompactRevision(reason.getCompactRevision())
+                .setCancelReason(reason.getCancelReason()));
     }
 
     private WatchResponse.Builder remove(LocalWatch watch) {
@@ -230,12 +236,8 @@ final class LocalWatchStream extends LocalCall {
 
     /** Continues on a new feed if the cluster is only away. No watch is left without a feed and without an error. */
     void onFeedFailed(LocalWatch watch, Status status, Metadata trailers, boolean wasConnected) {
-        if (status.getCode() == Status.Code.ABORTED) {
-            interrupt("the cluster has cancelled a watch: " + status.getDescription());
-        } else if (!status.isOk() && (!RetryPolicy.STREAM.retries(status) || (requiresLeader() && !wasConnected))) {
-            Metadata copy = new Metadata();
-            copy.merge(trailers);
-            end(status, copy);
+        if (!status.isOk() && (!RetryPolicy.STREAM.retries(status) || (requiresLeader() && !wasConnected))) {
+            end(status, trailers);
         } else {
             upstream.later(RESUBSCRIBE_DELAY, watch::subscribe);
         }

@@ -9,9 +9,12 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Serves the watches of all local clients from as few watches on the cluster as possible. Callers share a feed only if
@@ -25,11 +28,13 @@ public final class SharedWatches {
     private final Upstream upstream;
     private final ReadProbes probes;
     private final List<KeyRange> followed;
+    private final int maxSharedFeeds;
 
-    /** Oldest first. */
+    /** The shared feeds, the oldest first. */
     private final Map<Topic, List<WatchFeed>> feeds = new HashMap<>();
 
-    private int feedCount;
+    private final Set<WatchFeed> sharedFeeds = new HashSet<>();
+    private final Set<WatchFeed> privateFeeds = new HashSet<>();
     private int watchCount;
 
     /**
@@ -37,7 +42,8 @@ public final class SharedWatches {
      *
      * @param followed ranges within which watches of different keys also share a feed
      */
-    public SharedWatches(Upstream upstream, ReadProbes probes, List<KeyRange> followed) {
+    public SharedWatches(Upstream upstream, ReadProbes probes, List<KeyRange> followed, int maxSharedFeeds) {
+        this.maxSharedFeeds = maxSharedFeeds;
         this.upstream = upstream;
         this.probes = probes;
         this.followed = List.copyOf(followed);
@@ -52,7 +58,7 @@ public final class SharedWatches {
 
     /** Returns the number of watches on the cluster. */
     public int feedCount() {
-        return feedCount;
+        return sharedFeeds.size() + privateFeeds.size();
     }
 
     /** Returns the number of watches of local clients. */
@@ -78,18 +84,34 @@ public final class SharedWatches {
         return followed.stream().filter(range -> range.covers(keys)).findFirst().orElse(keys);
     }
 
-    /** Returns a feed that has or will get all events from a revision on. */
-    Optional<WatchFeed> find(Topic topic, long startRevision) {
-        return feeds.getOrDefault(topic, List.of()).stream()
-                .filter(feed -> feed.canServe(startRevision))
-                .findFirst();
+    /** Returns the shared feeds that have or will get all events from a revision on, the oldest first. */
+    Stream<WatchFeed> find(Topic topic, long startRevision) {
+        return feeds.getOrDefault(topic, List.of()).stream().filter(feed -> feed.canServe(startRevision));
     }
 
-    /** Opens a feed. It closes when its last subscriber leaves. */
-    WatchFeed open(Topic topic, long startRevision) {
-        WatchFeed feed = new WatchFeed(this, upstream, topic, startRevision);
+    /** Opens a feed for all to share, unless there are too many: each takes a stream, and servers limit those. */
+    Optional<WatchFeed> openShared(Topic topic, long startRevision) {
+        if (sharedFeeds.size() >= maxSharedFeeds) {
+            return Optional.empty();
+        }
+        WatchFeed feed = open(new FeedStream(upstream, topic.caller()), topic, startRevision);
         feeds.computeIfAbsent(topic, first -> new ArrayList<>(1)).add(feed);
-        feedCount++;
+        sharedFeeds.add(feed);
+        // The history that each feed may keep has shrunk. A quiet one wouldn't notice.
+        sharedFeeds.forEach(WatchFeed::trim);
+        return Optional.of(feed);
+    }
+
+    /** Opens a feed for one subscriber, on a stream with others. */
+    WatchFeed openPrivate(FeedStream stream, Topic topic, long startRevision) {
+        WatchFeed feed = open(stream, topic, startRevision);
+        privateFeeds.add(feed);
+        return feed;
+    }
+
+    private WatchFeed open(FeedStream stream, Topic topic, long startRevision) {
+        WatchFeed feed = new WatchFeed(this, upstream, stream, topic, startRevision);
+        feed.start();
         return feed;
     }
 
@@ -107,17 +129,19 @@ public final class SharedWatches {
     }
 
     void remove(WatchFeed feed) {
-        List<WatchFeed> siblings = feeds.get(feed.topic());
-        if (siblings != null && siblings.remove(feed)) {
-            feedCount--;
-            if (siblings.isEmpty()) {
-                feeds.remove(feed.topic());
-            }
+        privateFeeds.remove(feed);
+        if (sharedFeeds.remove(feed)) {
+            feeds.computeIfPresent(feed.topic(), (topic, siblings) -> {
+                siblings.remove(feed);
+                return siblings.isEmpty() ? null : siblings;
+            });
         }
     }
 
     /** Returns how much a feed may keep of the events that its fastest subscriber has taken. */
-    long historyLimitBytes() {
-        return Math.min(MAX_FEED_HISTORY_BYTES, MAX_HISTORY_BYTES / Math.max(1, feedCount));
+    long historyLimitBytes(WatchFeed feed) {
+        return sharedFeeds.contains(feed)
+                ? Math.min(MAX_FEED_HISTORY_BYTES, MAX_HISTORY_BYTES / sharedFeeds.size())
+                : 0;
     }
 }

@@ -2,16 +2,11 @@ package dev.pharos.agent.watch;
 
 import dev.pharos.agent.relay.Caller;
 import dev.pharos.agent.relay.Upstream;
-import dev.pharos.client.channel.ForwardedCall;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
-import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
-import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
-import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.value.KeyRange;
-import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -27,7 +22,8 @@ import java.util.TreeMap;
  * One watch on the cluster, with its recent events. It has all events from {@link #firstRevision} to {@link #revision}.
  *
  * <p>It reads at the pace of its fastest subscriber. A slower one whose events have been dropped continues on another
- * feed. A feed is never resumed: when it ends, each subscriber continues from its own position.
+ * feed. A feed is never resumed: when it ends, each subscriber continues from its own position. It closes
+ * when its last subscriber leaves.
  */
 final class WatchFeed {
     /** The feed stops reading when no subscriber has taken this much. */
@@ -36,10 +32,12 @@ final class WatchFeed {
     /** The objects of a parsed event. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
 
-    private static final long ALL_WATCHES = -1;
-
     /** What subscribers of the same feed have in common. */
-    record Topic(Caller caller, KeyRange keys, boolean hasPrevious) {}
+    record Topic(Caller caller, KeyRange keys, boolean hasPrevious) {
+        Topic withKeys(KeyRange other) {
+            return new Topic(caller, other, hasPrevious);
+        }
+    }
 
     /** A reader of the feed. Each method may unsubscribe any subscriber. */
     interface Subscriber {
@@ -55,8 +53,8 @@ final class WatchFeed {
         /** The cluster has sent its periodic progress notification. */
         void onIdle();
 
-        /** The feed has ended, because the events before this revision are gone. */
-        void onCompacted(long compactRevision);
+        /** The cluster has refused or cancelled the watch, which ends the feed. */
+        void onCanceled(WatchResponse response);
 
         /** The feed has ended for another reason. */
         void onFailed(Status status, Metadata trailers, boolean wasConnected);
@@ -65,7 +63,7 @@ final class WatchFeed {
     private final SharedWatches owner;
     private final Upstream upstream;
     private final Topic topic;
-    private final ForwardedCall<WatchRequest, WatchResponse> call;
+    private final FeedStream stream;
     private final Set<Subscriber> subscribers = new LinkedHashSet<>();
     private final NavigableMap<Long, List<Event>> history = new TreeMap<>();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -75,26 +73,35 @@ final class WatchFeed {
     private long historyBytes;
     private long undeliveredBytes;
     private boolean isConnected;
-    private boolean isPaused;
     private boolean isAnnouncing;
-    private boolean isProgressRequested;
 
-    WatchFeed(SharedWatches owner, Upstream upstream, Topic topic, long startRevision) {
+    WatchFeed(SharedWatches owner, Upstream upstream, FeedStream stream, Topic topic, long startRevision) {
         this.owner = owner;
         this.upstream = upstream;
+        this.stream = stream;
         this.topic = topic;
         this.firstRevision = startRevision;
         this.revision = startRevision - 1;
-        this.call = upstream.openStream(WatchGrpc.getWatchMethod(), topic.caller(), new ResponseListener());
-        call.request(1);
-        call.send(WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder()
+    }
+
+    void start() {
+        stream.add(
+                this,
+                WatchCreateRequest.newBuilder()
                         .setKey(topic.keys().key().toByteString())
                         .setRangeEnd(topic.keys().rangeEnd().toByteString())
-                        .setStartRevision(startRevision)
+                        .setStartRevision(firstRevision)
                         .setPrevKv(topic.hasPrevious())
-                        .setProgressNotify(true))
-                .build());
+                        .setProgressNotify(true)
+                        .build());
+    }
+
+    boolean isConnected() {
+        return isConnected;
+    }
+
+    private boolean isPaused() {
+        return undeliveredBytes > MAX_UNDELIVERED_BYTES;
     }
 
     Topic topic() {
@@ -124,7 +131,7 @@ final class WatchFeed {
 
     /** Whether a subscriber could begin at this revision without waiting for slow ones. */
     boolean canServe(long startRevision) {
-        return firstRevision <= startRevision && !isPaused;
+        return firstRevision <= startRevision && !isPaused();
     }
 
     /** Returns the events from a revision on, as one list for each revision. */
@@ -150,14 +157,11 @@ final class WatchFeed {
         undeliveredBytes = 0;
         // After the other subscribers have had their turn.
         upstream.loop().execute(this::trim);
-        if (isPaused) {
-            isPaused = false;
-            call.request(1);
-        }
+        stream.resume(this);
     }
 
-    private void trim() {
-        while (!history.isEmpty() && historyBytes - undeliveredBytes > owner.historyLimitBytes()) {
+    void trim() {
+        while (!history.isEmpty() && historyBytes - undeliveredBytes > owner.historyLimitBytes(this)) {
             firstRevision = history.firstKey() + 1;
             history.pollFirstEntry().getValue().forEach(event -> historyBytes -= sizeOf(event));
         }
@@ -169,22 +173,12 @@ final class WatchFeed {
 
     /** Asks the cluster for a new {@link #reportedRevision}. It may not answer. */
     void requestProgress() {
-        if (!isProgressRequested) {
-            isProgressRequested = true;
-            upstream.loop().execute(() -> {
-                isProgressRequested = false;
-                if (isConnected && call.isReady()) {
-                    call.send(WatchRequest.newBuilder()
-                            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                            .build());
-                }
-            });
-        }
+        stream.requestProgress();
     }
 
     /** Returns the subscribers, those that are furthest behind first, so that their next feed serves all. */
     private List<Subscriber> close() {
-        call.cancel();
+        stream.remove(this);
         owner.remove(this);
         List<Subscriber> former = new ArrayList<>(subscribers);
         former.sort(Comparator.comparingLong(Subscriber::nextRevision));
@@ -212,45 +206,33 @@ final class WatchFeed {
         }
     }
 
-    private final class ResponseListener extends ClientCall.Listener<WatchResponse> {
-        @Override
-        public void onMessage(WatchResponse response) {
-            if (response.getCanceled()) {
-                onCanceled(response);
-                return;
-            }
-            header = response.getHeader();
-            if (response.getCreated()) {
-                isConnected = true;
-                List.copyOf(subscribers).forEach(subscriber -> subscriber.onConnected(header));
-            } else if (response.getEventsCount() > 0) {
-                append(response.getEventsList());
-                announce();
-            } else if (response.getWatchId() == ALL_WATCHES) {
-                reportedRevision = header.getRevision();
-                announce();
-            } else {
-                revision = Math.max(revision, header.getRevision());
-                List.copyOf(subscribers).forEach(Subscriber::onIdle);
-            }
-            isPaused = undeliveredBytes > MAX_UNDELIVERED_BYTES;
-            if (!isPaused) {
-                call.request(1);
-            }
+    void onResponse(WatchResponse response) {
+        if (response.getCanceled()) {
+            close().forEach(subscriber -> subscriber.onCanceled(response));
+            return;
         }
+        header = response.getHeader();
+        if (response.getCreated()) {
+            isConnected = true;
+            List.copyOf(subscribers).forEach(subscriber -> subscriber.onConnected(header));
+        } else if (response.getEventsCount() > 0) {
+            append(response.getEventsList());
+            announce();
+            if (isPaused()) {
+                stream.pause(this);
+            }
+        } else {
+            revision = Math.max(revision, header.getRevision());
+            List.copyOf(subscribers).forEach(Subscriber::onIdle);
+        }
+    }
 
-        private void onCanceled(WatchResponse response) {
-            if (response.getCompactRevision() > 0) {
-                close().forEach(subscriber -> subscriber.onCompacted(response.getCompactRevision()));
-            } else {
-                Status status = Status.ABORTED.withDescription(response.getCancelReason());
-                close().forEach(subscriber -> subscriber.onFailed(status, new Metadata(), false));
-            }
-        }
+    void onProgress(ResponseHeader current) {
+        reportedRevision = current.getRevision();
+        announce();
+    }
 
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            close().forEach(subscriber -> subscriber.onFailed(status, trailers, isConnected));
-        }
+    void onFailed(Status status, Metadata trailers) {
+        close().forEach(subscriber -> subscriber.onFailed(status, trailers, isConnected));
     }
 }
