@@ -8,17 +8,27 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The main class of {@code bin/pharos-agent}. It exits with 1 if it can't start, and with 2 for a wrong command line.
  */
 public final class AgentMain {
+    /** A field, because a logger that nothing refers to loses its level. */
+    private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
+
     private AgentMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
         setDefault("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
+        configureLog();
         // The JDK's HTTP server would wait for slow clients forever. These are seconds.
         setDefault("sun.net.httpserver.maxReqTime", "10");
         setDefault("sun.net.httpserver.maxRspTime", "10");
@@ -31,6 +41,14 @@ public final class AgentMain {
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
             notifySystemd();
             new CountDownLatch(1).await();
+        } catch (UnmatchedArgumentException unknown) {
+            String similar = String.join(" or ", unknown.getSuggestions());
+            exit(
+                    2,
+                    FileDescriptor.err,
+                    "pharos-agent: " + unknown.getMessage()
+                            + (similar.isEmpty() ? "" : "; did you mean " + similar + "?")
+                            + "\n--help lists the options.");
         } catch (ParameterException | IllegalArgumentException invalid) {
             exit(2, FileDescriptor.err, "pharos-agent: " + invalid.getMessage() + "\n--help lists the options.");
         } catch (IOException failure) {
@@ -49,6 +67,23 @@ public final class AgentMain {
                 AgentParts.LOG.log(
                         System.Logger.Level.WARNING, "systemd isn''t told of the start: {0}", failure.getMessage());
             }
+        }
+    }
+
+    /** The client's hints name its Java options, and gRPC adds a stack trace to what the client reports anyway. */
+    private static void configureLog() {
+        GRPC_LOG.setLevel(Level.SEVERE);
+        for (Handler handler : Logger.getLogger("").getHandlers()) {
+            handler.setFormatter(new SimpleFormatter() {
+                @Override
+                public String format(LogRecord line) {
+                    return super.format(line)
+                            .replace("TlsOptions.caCertificates", "--cacert")
+                            .replace("TlsOptions.certificate", "--cert and --key")
+                            .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints")
+                            .replace("the client's credentials", "--user and --password-file");
+                }
+            });
         }
     }
 

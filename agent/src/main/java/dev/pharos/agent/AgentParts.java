@@ -57,7 +57,7 @@ final class AgentParts implements AutoCloseable {
         }
         Matcher parts = ADDRESS.matcher(text);
         int port = parts.matches() ? Integer.parseInt(parts.group(2)) : 0;
-        if (port < 1 || port > 65_535) {
+        if (port < 1 || port > 65_535 || text.contains("://")) {
             throw new IllegalArgumentException(flag + " must be HOST:PORT or off, not \"" + text + "\"");
         }
         try {
@@ -97,16 +97,18 @@ final class AgentParts implements AutoCloseable {
         own(client);
         InetSocketAddress socket = parseAddress("--listen-addr", address)
                 .orElseThrow(() -> new IllegalArgumentException("with --listen-addr off, there is nothing to serve"));
-        for (Endpoint member : client.endpoints()) {
-            String host = member.host().equals("localhost") ? "127.0.0.1" : member.host();
-            boolean isOwnHost = host.equals(socket.getAddress().getHostAddress())
-                    || (host.equals("127.0.0.1") && socket.getAddress().isAnyLocalAddress());
-            if (member.path().isEmpty() && member.port() == socket.getPort() && isOwnHost) {
-                throw new IllegalArgumentException("the agent would forward to itself at " + member
-                        + "; set --endpoints to the members, which ETCDCTL_ENDPOINTS does if the flag is missing");
-            }
+        if (client.endpoints().stream().anyMatch(member -> isAt(member, socket))) {
+            throw new IllegalArgumentException(
+                    "the agent would forward to itself: --endpoints, or ETCDCTL_ENDPOINTS, has " + address
+                            + "; name the members there, or choose another --listen-addr");
         }
         Optional<ProxyTls> tls = flags.tls(dataDir, socket);
+        if (tls.isEmpty() && !socket.getAddress().isLoopbackAddress()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} can be reached from the network without TLS; add --cert-file and --key-file",
+                    address);
+        }
         flags.ignoredFlags().forEach(line -> LOG.log(Level.WARNING, line));
         EtcdProxy proxy = own(new EtcdProxy(client, flags.proxy(hostName(), address)));
         listen("the etcd API", "--listen-addr", address, same -> proxy.listen(flags.listener(socket, tls)));
@@ -121,6 +123,16 @@ final class AgentParts implements AutoCloseable {
                 metricsUrl.replaceFirst("^https?://", ""),
                 metrics -> proxy.listenForMonitoring(metrics, isSecure ? tls : Optional.empty()));
         return proxy;
+    }
+
+    /** Whether a listener at this address would get the connections to a member, as far as can be told without DNS. */
+    static boolean isAt(Endpoint member, InetSocketAddress listener) {
+        if (member.path().isPresent() || member.port() != listener.getPort()) {
+            return false;
+        }
+        String host = member.host().equals("localhost") ? "127.0.0.1" : member.host();
+        return host.equals(listener.getAddress().getHostAddress())
+                || (host.equals("127.0.0.1") && listener.getAddress().isAnyLocalAddress());
     }
 
     /** Asks the kernel, because Java would ask DNS, which may be this very agent. */

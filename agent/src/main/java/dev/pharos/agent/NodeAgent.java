@@ -15,6 +15,7 @@ import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.Client;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
@@ -47,6 +48,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
 /** Assembles the agent from its options. It starts without the cluster. */
@@ -118,9 +120,9 @@ final class NodeAgent {
         Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
-                "ready: following {0}, and registering the services in {1} as {2}",
+                "started for the cluster at {0}; the services in {1} will be registered as {2}",
                 urls,
-                options.servicesDir,
+                options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which doesn't exist yet,"),
                 host);
     }
 
@@ -220,20 +222,36 @@ final class NodeAgent {
         return new ServiceDefinition.Defaults(host, attributes, commands);
     }
 
-    /** A certificate may be all that protects a cluster, so it isn't lent to every program without being asked to. */
     private Optional<EtcdProxy> openEndpoint(String urls) throws IOException {
         String address = options.endpoint.address;
-        if (address == null && options.cluster.hasCertificate()) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the etcd endpoint is off, because it would let every local program connect with the certificate"
-                            + " of the agent; to allow that, add --listen-addr " + EndpointFlags.DEFAULT_ADDRESS);
-            return Optional.empty();
+        if (address == null) {
+            Optional<String> obstacle = findObstacleToDefaultEndpoint(urls);
+            obstacle.ifPresent(
+                    text -> LOG.log(System.Logger.Level.WARNING, "the etcd endpoint is off, because " + text));
+            address = obstacle.isPresent() ? "off" : EndpointFlags.DEFAULT_ADDRESS;
         }
-        address = Objects.requireNonNullElse(address, EndpointFlags.DEFAULT_ADDRESS);
-        return address.equals("off")
-                ? Optional.empty()
-                : Optional.of(
-                        parts.openEndpoint(options.endpoint, address, options.cluster.connect(urls), options.dataDir));
+        if (!address.equals("off")) {
+            return Optional.of(
+                    parts.openEndpoint(options.endpoint, address, options.cluster.connect(urls), options.dataDir));
+        }
+        if (options.endpoint.followed != null) {
+            throw new IllegalArgumentException("--follow needs the etcd endpoint; set --listen-addr to an address");
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> findObstacleToDefaultEndpoint(String urls) {
+        String address = EndpointFlags.DEFAULT_ADDRESS;
+        InetSocketAddress socket =
+                AgentParts.parseAddress("--listen-addr", address).orElseThrow();
+        if (Stream.of(urls.split(",", -1)).map(Endpoint::parse).anyMatch(member -> AgentParts.isAt(member, socket))) {
+            return Optional.of(
+                    "--endpoints has a member at " + address + "; to turn it on, choose another --listen-addr");
+        }
+        // A certificate may be all that protects a cluster.
+        return options.cluster.hasCertificate()
+                ? Optional.of("every local program could connect with the certificate of the agent;"
+                        + " to allow that, add --listen-addr " + address)
+                : Optional.empty();
     }
 }

@@ -1,15 +1,24 @@
 package dev.pharos.agent;
 
+import static dev.pharos.agent.RawClient.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.wire.proto.mvccpb.Event;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,5 +97,46 @@ class OutageTest {
 
     private static String explanation(Message response) {
         return response.getOPT().getOptions().stream().map(Object::toString).collect(Collectors.joining());
+    }
+
+    @Test
+    void reads_and_dns_go_on_while_etcd_is_killed_under_load_and_a_watch_resumes_exactly(@TempDir Path data)
+            throws Exception {
+        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        TestAgent agent = TestAgent.in(data);
+        try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(data.resolve("etcd")));
+                AgentParts running = new AgentParts();
+                RawClient local = RawClient.connect("127.0.0.1:" + agent.etcdPort())) {
+            running.own(agent.start(etcd.endpoint(), "--follow=app/"));
+            long start = local.put("discovery/orders/instances/1", "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80}}");
+            agent.awaitAnswer("orders.service.pharos", Type.A, "10.0.0.1");
+            WatchStream watch = local.watch(prefix("app/"));
+            CompletableFuture<Throwable> load = CompletableFuture.supplyAsync(() -> catchThrowable(() -> {
+                while (true) {
+                    local.put("app/a", "x");
+                }
+            }));
+            TestAgent.await(() -> {
+                assertThat(local.getSerializable("app/a")).isEqualTo("x");
+                assertThat(TestProxy.metric(agent.httpPort(), "pharos_agent_proxy_local_reads_total"))
+                        .isGreaterThan(20);
+            });
+
+            etcd.kill();
+
+            assertThat(load.get()).hasMessageStartingWith("UNAVAILABLE");
+            assertThat(local.getSerializable("app/a")).isEqualTo("x");
+            assertThatThrownBy(() -> local.get("app/a")).hasMessageStartingWith("UNAVAILABLE");
+            assertThat(agent.lookUp("orders.service.pharos", Type.A)).containsExactly("10.0.0.1");
+
+            etcd.start();
+            TestAgent.await(() -> local.get("app/a"));
+            long last = local.put("app/a", "y");
+            for (long next = start + 1; next <= last; ) {
+                for (Event event : watch.next().getEventsList()) {
+                    assertThat(event.getKv().getModRevision()).isEqualTo(next++);
+                }
+            }
+        }
     }
 }

@@ -260,4 +260,74 @@ final class ProxySecurityTest {
             }
         }
     }
+
+    private static void awaitEndOfStaleWindow(TestProxy proxy, RawClient writer, RawClient reader) throws Exception {
+        long start = System.nanoTime();
+        TestAgent.await(
+                () -> assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(3)));
+        writer.put("app/secret", "new");
+        long reads = proxy.metric("local_reads_total");
+        TestAgent.await(() -> {
+            assertThat(reader.get("app/secret")).isEqualTo("new");
+            assertThat(proxy.metric("local_reads_total")).isGreaterThan(reads);
+        });
+    }
+
+    @Test
+    void during_an_outage_a_revoked_user_gets_only_what_it_could_read_before() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            RawClient alice = anonymous.as("alice");
+            alice.getSerializable("app/secret");
+            direct.as("root").revoke("alice");
+            awaitEndOfStaleWindow(proxy, direct.as("root"), anonymous.as("root"));
+            cluster.member(0).stop();
+
+            assertThat(alice.getSerializable("app/bob/a")).isEqualTo("2");
+            assertThatThrownBy(() -> alice.getSerializable("app/secret")).hasMessageStartingWith("UNAVAILABLE");
+        }
+    }
+
+    @Test
+    void users_that_are_enabled_after_an_outage_protect_the_view() throws Exception {
+        Path password = Files.writeString(folder.resolve("password"), "secret");
+        try (LocalCluster cluster = startCluster();
+                TestProxy proxy = TestProxy.start(
+                        cluster.endpoint(), "--follow=app/", "--user=root", "--password-file=" + password);
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            proxy.awaitMetric("live_views", 1);
+            anonymous.getSerializable("app/secret");
+            cluster.member(0).stop();
+            anonymous.getSerializable("app/secret");
+            cluster.member(0).start();
+            TestAgent.await(() -> direct.get("a"));
+            direct.enableAuth();
+            awaitEndOfStaleWindow(proxy, direct.as("root"), anonymous.as("root"));
+
+            assertThatThrownBy(() -> anonymous.getSerializable("app/secret"))
+                    .hasMessageContaining("user name is empty");
+        }
+    }
+
+    @Test
+    void an_agent_says_that_its_user_is_refused_and_recovers_when_that_is_corrected() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        Path password = Files.writeString(folder.resolve("password"), "secret");
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                AgentParts running = new AgentParts()) {
+            direct.enableAuth();
+            running.own(agent.start(cluster.endpoint(), "--user=agent", "--password-file=" + password));
+            TestAgent.await(
+                    () -> assertThat(agent.call("GET", "/health", "").body()).contains("authentication failed"));
+
+            direct.as("root").addUser("agent", "discovery");
+
+            TestAgent.await(
+                    () -> assertThat(agent.call("GET", "/health", "").body()).isEqualTo("ok\n"));
+        }
+    }
 }

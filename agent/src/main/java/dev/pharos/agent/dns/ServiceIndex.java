@@ -221,4 +221,9 @@ public final class ServiceIndex implements AutoCloseable {
         catalog.close();
         resolver.shutdownNow();
     }
+
+    /** Returns why the registry refuses the agent; empty if it doesn't. */
+    public Optional<String> refusal() {
+        return catalog.refusal();
+    }
 }

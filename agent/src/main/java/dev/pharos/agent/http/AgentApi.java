@@ -112,7 +112,9 @@ public final class AgentApi implements AutoCloseable {
                 case "DELETE " + SERVICES + "/NAME" ->
                     sources.saved().delete(label)
                             ? Reply.text(202, "deregistering " + label)
-                            : Reply.text(404, label + " wasn't registered through this API");
+                            : Reply.text(
+                                    404,
+                                    label + " wasn't registered through this API; if a file defines it, remove that");
                 default ->
                     Reply.text(
                             404,
@@ -165,6 +167,10 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private Reply health() {
+        Optional<String> refusal = sources.index().refusal();
+        if (refusal.isPresent()) {
+            return Reply.text(503, "the registry refuses the agent: " + refusal.get());
+        }
         Duration age = sources.index().age();
         if (age.equals(DnsZone.NEVER_FILLED)) {
             return Reply.text(503, "the registry has not answered yet");

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * takes a healthy program out of service.
  */
 final class RegisteredProgram {
+    private static final System.Logger LOG = System.getLogger(RegisteredProgram.class.getName());
+
     private final DiscoveryClient discovery;
 
     /** Guarded by {@code this}, like the fields below. */
@@ -85,6 +87,9 @@ final class RegisteredProgram {
         InstanceAttributes attributes = status == InstanceStatus.UP
                 ? request.attributes()
                 : request.attributes().with(InstanceAttributes.HEALTH, reason);
+        if (registration == null || registration.instance().status() != status) {
+            LOG.log(System.Logger.Level.INFO, "{0} is {1}", definition.instanceName(), status.text());
+        }
         if (registration == null) {
             registration = discovery.register(request.withStatus(status).withAttributes(attributes));
             return;

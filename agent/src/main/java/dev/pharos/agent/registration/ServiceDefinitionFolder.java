@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +51,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
     /** The programs that no file has any more, during a scan; by the names of their instances. */
     private final Map<String, RegisteredProgram> released = new HashMap<>();
 
+    private Set<String> ignored = Set.of();
     private String lastFailure = "";
     private boolean isClosed;
 
@@ -118,7 +121,17 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
                 throw missing;
             }
         }
-        files.keySet().removeIf(FILE_NAME.asMatchPredicate().negate());
+        Set<String> others = files.keySet().stream()
+                .filter(FILE_NAME.asMatchPredicate().negate())
+                .collect(Collectors.toSet());
+        others.stream()
+                .filter(name -> !name.startsWith(".") && !ignored.contains(name))
+                .forEach(name -> LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} is ignored, because it isn''t .yaml, .yml or .json",
+                        folder.resolve(name)));
+        ignored = others;
+        files.keySet().removeAll(others);
         return files;
     }
 
