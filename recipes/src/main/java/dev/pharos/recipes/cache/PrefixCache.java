@@ -71,7 +71,7 @@ public final class PrefixCache implements AutoCloseable {
      */
     private volatile long currentAt;
 
-    private volatile String refusal = "";
+    private volatile Optional<CallFailedException> refusal = Optional.empty();
     private volatile boolean closed;
 
     private PrefixCache(Client client, String prefix, Optional<CacheFileWriter> fileWriter) {
@@ -107,8 +107,8 @@ public final class PrefixCache implements AutoCloseable {
             return;
         }
         String message = String.valueOf(reason.getMessage());
-        if (!message.equals(refusal)) {
-            refusal = message;
+        if (!refusal().equals(Optional.of(message))) {
+            refusal = Optional.of(reason);
             LOG.log(System.Logger.Level.WARNING, "can''t follow the keys of {0}, still trying: {1}", prefix, message);
         }
         CompletableFuture.delayedExecutor(MIN_CHECK_SECONDS, TimeUnit.SECONDS, callbacks)
@@ -124,7 +124,7 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Returns why the servers refuse to send the keys, such as a missing permission; empty if they don't. */
     public Optional<String> refusal() {
-        return Optional.of(refusal).filter(text -> !text.isEmpty());
+        return refusal.map(Throwable::getMessage);
     }
 
     /** Opens a cache without waiting for its contents; see {@link #ready}. */
@@ -173,6 +173,10 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Asynchronous variant of {@link #sync}. */
     public CompletableFuture<PrefixSnapshot> syncAsync() {
+        Optional<CallFailedException> refused = refusal;
+        if (refused.isPresent()) {
+            return CompletableFuture.failedFuture(refused.get());
+        }
         long requestedAt = System.nanoTime();
         CompletableFuture<Long> synced = watcher.syncAsync();
         return Futures.propagateCancellation(synced, synced.thenApply(revision -> setCurrentAt(requestedAt)));
@@ -216,7 +220,7 @@ public final class PrefixCache implements AutoCloseable {
                 ? CacheUpdate.between(snapshot, PrefixSnapshot.of(batch))
                 : CacheUpdate.apply(snapshot, batch);
         snapshot = update.after();
-        refusal = "";
+        refusal = Optional.empty();
         if (batch.origin() == Origin.SNAPSHOT) {
             setCurrentAt(openedAt);
         }
