@@ -44,6 +44,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -315,6 +320,7 @@ final class ProxyForwardingTest {
             healthy.send(LeaseKeepAliveRequest.newBuilder().setID(3).build());
 
             assertThat(healthy.next().getID()).isEqualTo(3);
+            proxy.awaitMetric("cluster_keep_alive_streams", 2);
         } finally {
             member.shutdownNow();
         }
@@ -376,5 +382,49 @@ final class ProxyForwardingTest {
                     return new ServerCall.Listener<>() {};
                 })
                 .build();
+    }
+
+    @Test
+    void with_a_slow_cluster_no_renewal_is_sent_more_than_twice() throws Exception {
+        ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+        AtomicLong received = new AtomicLong();
+        Server member = NettyServerBuilder.forAddress(TestAgent.loopback(0))
+                .addService(ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
+                        .addMethod(
+                                LeaseGrpc.getLeaseKeepAliveMethod(),
+                                (call, headers) -> renewSlowly(call, clock, received))
+                        .build())
+                .build()
+                .start();
+        try (TestProxy proxy = TestProxy.start("127.0.0.1:" + member.getPort());
+                RawClient local = RawClient.connect(proxy.endpoint())) {
+            var streams = Stream.generate(local::keepAliveStream).limit(20).toList();
+            streams.forEach(stream ->
+                    stream.send(LeaseKeepAliveRequest.newBuilder().setID(1).build()));
+
+            streams.forEach(RawClient.RawStream::next);
+
+            assertThat(received).hasValueLessThanOrEqualTo(2L * streams.size());
+            proxy.awaitMetric("cluster_keep_alive_streams", 1);
+        } finally {
+            member.shutdownNow();
+            clock.shutdownNow();
+        }
+    }
+
+    private static ServerCall.Listener<LeaseKeepAliveRequest> renewSlowly(
+            ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call,
+            ScheduledExecutorService clock,
+            AtomicLong received) {
+        call.sendHeaders(new Metadata());
+        call.request(Integer.MAX_VALUE);
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(LeaseKeepAliveRequest renewal) {
+                received.incrementAndGet();
+                Future<?> unused = clock.schedule(
+                        () -> call.sendMessage(LeaseKeepAliveResponse.getDefaultInstance()), 1, TimeUnit.SECONDS);
+            }
+        };
     }
 }

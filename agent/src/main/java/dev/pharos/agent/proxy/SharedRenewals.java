@@ -60,10 +60,8 @@ final class SharedRenewals {
         return streamCount;
     }
 
-    private SharedStream join(Caller caller, LocalStream client) {
-        SharedStream stream = streams.computeIfAbsent(caller, SharedStream::new);
-        stream.clients.add(client);
-        return stream;
+    private SharedStream common(Caller caller) {
+        return streams.computeIfAbsent(caller, SharedStream::new);
     }
 
     private final class LocalStream extends LocalCall {
@@ -74,7 +72,16 @@ final class SharedRenewals {
 
         LocalStream(ServerCall<byte[], byte[]> call, Metadata headers) {
             super(call, headers);
-            shared = join(caller(), this);
+            shared = common(caller());
+            shared.clients.add(this);
+        }
+
+        void moveTo(SharedStream next) {
+            if (next != shared) {
+                shared.remove(this);
+                shared = next;
+                next.clients.add(this);
+            }
         }
 
         void start() {
@@ -110,7 +117,9 @@ final class SharedRenewals {
         }
 
         void answer(LeaseKeepAliveResponse response) {
-            openRenewals--;
+            if (--openRenewals == 0) {
+                moveTo(common(caller()));
+            }
             send(response.toByteArray());
             if (isHalfClosed) {
                 onHalfClose();
@@ -127,7 +136,7 @@ final class SharedRenewals {
     /**
      * Servers answer renewals in their order, and end the stream at the first one that they refuse. The renewal of an
      * expired lease waits for its revocation, so a client whose answer is overdue keeps the stream, and the others
-     * move.
+     * move. They all return to the common stream when they have their answers.
      */
     private final class SharedStream extends ClientCall.Listener<LeaseKeepAliveResponse> {
         private final Caller caller;
@@ -199,15 +208,18 @@ final class SharedRenewals {
             return unanswered.peek() == renewal;
         }
 
+        /** The whole cluster may be slow. Each waiting client therefore gets its own stream, and moves only once. */
         private void moveAllBut(LocalStream blocking) {
-            streams.remove(caller, this);
             List<Renewal> open = Stream.concat(unanswered.stream(), unsent.stream())
                     .filter(renewal -> renewal.client() != blocking && clients.contains(renewal.client()))
                     .toList();
+            if (open.isEmpty()) {
+                return;
+            }
+            streams.remove(caller, this);
             for (LocalStream client : List.copyOf(clients)) {
                 if (client != blocking) {
-                    remove(client);
-                    client.shared = join(caller, client);
+                    client.moveTo(client.openRenewals > 0 ? new SharedStream(caller) : common(caller));
                 }
             }
             open.forEach(renewal -> renewal.client().shared.add(renewal));

@@ -72,6 +72,7 @@ final class PrefixView {
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
     private long changedNanos;
+    private long historyStartNanos = System.nanoTime();
     private @Nullable ViewWatch watch;
     private boolean isWaitCheckScheduled;
     private String loggedProblem = "";
@@ -108,6 +109,11 @@ final class PrefixView {
     /** Returns when the keys last changed, by {@link System#nanoTime}. */
     long changedNanos() {
         return changedNanos;
+    }
+
+    /** Returns when the cluster was last found to be restored or replaced, or else when the view was created. */
+    long historyStartNanos() {
+        return historyStartNanos;
     }
 
     boolean hasWriteAfter(KeyRange range, long revision) {
@@ -188,6 +194,10 @@ final class PrefixView {
             } else {
                 if (revision < revisionBefore) {
                     upstream.resetRevision(revision);
+                }
+                boolean isOtherCluster = entries != null && page.getHeader().getClusterId() != header.getClusterId();
+                if (isOtherCluster || revision < header.getRevision()) {
+                    historyStartNanos = System.nanoTime();
                 }
                 upstream.markAnswered();
                 changedNanos = System.nanoTime();

@@ -104,7 +104,9 @@ public final class ViewReads {
         Probe probe = permissionProbe(Caller.ANONYMOUS, view);
         Permission known = permissions.getIfPresent(probe);
         Runnable repeat = () -> upstream.later(BACKGROUND_INTERVAL, () -> checkInBackground(view));
-        if (known == null || upstream.isAway() || (known.isGranted() && view.changedNanos() - known.askedNanos() > 0)) {
+        if (known == null
+                || upstream.isAway()
+                || (known.isGranted() && System.nanoTime() - known.askedNanos() > STALE_PERMISSION_NANOS / 2)) {
             check(probe, probe, result -> repeat.run());
         } else {
             repeat.run();
@@ -199,7 +201,7 @@ public final class ViewReads {
     /** The probe may wait for a member much longer than a read should. */
     private void checkAndRead(Read read, PrefixView view, Probe probe) {
         Runnable giveUp = () -> {
-            upstream.markAway();
+            suspectOutage(read.caller());
             answerStale(read, view, probe);
         };
         Future<?> timeout = upstream.loop().schedule(giveUp, AWAY_AFTER.toNanos(), TimeUnit.NANOSECONDS);
@@ -213,6 +215,19 @@ public final class ViewReads {
                 answerWhenCurrent(read, view, probe);
             } else {
                 read.forward();
+            }
+        });
+    }
+
+    /** A server may hold up a call because of its token, which must not count as an outage for other callers. */
+    private void suspectOutage(Caller unanswered) {
+        if (unanswered.equals(Caller.ANONYMOUS)) {
+            upstream.markAway();
+            return;
+        }
+        probes.ask(Probe.REVISION, result -> {
+            if (result.isUnavailable()) {
+                upstream.markAway();
             }
         });
     }
@@ -234,6 +249,7 @@ public final class ViewReads {
         Permission known = permissions.getIfPresent(probe);
         boolean isAllowed = known != null
                 && known.isGranted()
+                && known.askedNanos() - view.historyStartNanos() >= 0
                 && (view.changedNanos() - known.askedNanos() < STALE_PERMISSION_NANOS
                         || !view.hasWriteAfter(keysOf(read), known.revision()));
         if (isAllowed && !read.refusesStale()) {

@@ -41,6 +41,7 @@ final class FeedStream extends ClientCall.Listener<WatchResponse> {
     private final Set<WatchFeed> paused = new HashSet<>();
     private boolean isReading;
     private boolean isProgressRequested;
+    private boolean hasRequestedProgress;
     private boolean isClosed;
 
     FeedStream(Upstream upstream, Caller caller) {
@@ -51,6 +52,10 @@ final class FeedStream extends ClientCall.Listener<WatchResponse> {
 
     boolean isClosed() {
         return isClosed;
+    }
+
+    boolean hasRequestedProgress() {
+        return hasRequestedProgress;
     }
 
     void add(WatchFeed feed, WatchCreateRequest request) {
@@ -101,6 +106,7 @@ final class FeedStream extends ClientCall.Listener<WatchResponse> {
             upstream.loop().execute(() -> {
                 isProgressRequested = false;
                 if (creating.isEmpty() && call.isReady()) {
+                    hasRequestedProgress = true;
                     call.send(WatchRequest.newBuilder()
                             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                             .build());

@@ -70,6 +70,10 @@ final class WatchFeed {
     private long firstRevision;
     private long revision;
     private long reportedRevision;
+
+    /** Up to this revision, a notification may answer a request from before this feed was on its stream. */
+    private long doubtfulRevision;
+
     private long historyBytes;
     private long undeliveredBytes;
     private boolean isConnected;
@@ -214,6 +218,7 @@ final class WatchFeed {
         header = response.getHeader();
         if (response.getCreated()) {
             isConnected = true;
+            doubtfulRevision = stream.hasRequestedProgress() ? header.getRevision() : 0;
             List.copyOf(subscribers).forEach(subscriber -> subscriber.onConnected(header));
         } else if (response.getEventsCount() > 0) {
             append(response.getEventsList());
@@ -228,8 +233,10 @@ final class WatchFeed {
     }
 
     void onProgress(ResponseHeader current) {
-        reportedRevision = current.getRevision();
-        announce();
+        if (current.getRevision() > doubtfulRevision) {
+            reportedRevision = current.getRevision();
+            announce();
+        }
     }
 
     void onFailed(Status status, Metadata trailers) {
