@@ -27,7 +27,7 @@ interface AgentCommand {
      * @throws IOException if a folder or an address can't be used; the message says what to do
      * @throws IllegalArgumentException if an option is invalid
      */
-    AgentParts start() throws IOException;
+    AgentLifecycle start() throws IOException;
 
     /**
      * Parses a command line. {@link CommandLine#getCommand} of the result is an {@code AgentCommand}.
@@ -104,13 +104,13 @@ interface AgentCommand {
         Path dataDir = Path.of("default.proxy");
 
         @Override
-        public AgentParts start() throws IOException {
+        public AgentLifecycle start() throws IOException {
             String address = Objects.requireNonNullElse(endpoint.address, EndpointFlags.DEFAULT_ADDRESS);
             endpoint.advertisedUrl = EndpointFlags.given(endpoint.advertisedUrl).orElse(address);
-            AgentParts parts = new AgentParts();
+            AgentLifecycle parts = new AgentLifecycle();
             parts.start(() -> {
                 parts.openEndpoint(endpoint, address, cluster.connect(cluster.members.urls()), dataDir);
-                AgentParts.LOG.log(System.Logger.Level.INFO, "started gRPC proxy at {0}", address);
+                AgentLifecycle.LOG.log(System.Logger.Level.INFO, "started gRPC proxy at {0}", address);
             });
             return parts;
         }
@@ -139,9 +139,9 @@ interface AgentCommand {
         String authorities;
 
         @Override
-        public AgentParts start() throws IOException {
+        public AgentLifecycle start() throws IOException {
             if (EndpointFlags.given(authorities).isPresent()) {
-                AgentParts.LOG.log(
+                AgentLifecycle.LOG.log(
                         System.Logger.Level.WARNING,
                         "--trusted-ca-file has no effect; the clients check the members' certificates");
             }
@@ -154,7 +154,7 @@ interface AgentCommand {
                         return new SrvRecord(member.priority(), member.weight(), endpoint.port(), endpoint.host());
                     })
                     .toList();
-            AgentParts parts = new AgentParts();
+            AgentLifecycle parts = new AgentLifecycle();
             parts.start(() -> parts.listen(
                     "TCP", "--listen-addr", address, socket -> new TcpGateway(socket, targets, retryDelay)));
             return parts;

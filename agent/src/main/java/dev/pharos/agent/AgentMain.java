@@ -37,7 +37,7 @@ public final class AgentMain {
             if (commandLine.isUsageHelpRequested()) {
                 exit(0, FileDescriptor.out, commandLine.getUsageMessage().stripTrailing());
             }
-            AgentParts agent = commandLine.<AgentCommand>getCommand().start();
+            AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
             notifySystemd();
             new CountDownLatch(1).await();
@@ -64,7 +64,7 @@ public final class AgentMain {
             try {
                 new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
             } catch (IOException failure) {
-                AgentParts.LOG.log(
+                AgentLifecycle.LOG.log(
                         System.Logger.Level.WARNING, "systemd isn''t told of the start: {0}", failure.getMessage());
             }
         }

@@ -126,7 +126,7 @@ final class AgentOptions implements AgentCommand {
     final EndpointFlags endpoint = new EndpointFlags();
 
     @Override
-    public AgentParts start() throws IOException {
+    public AgentLifecycle start() throws IOException {
         return NodeAgent.start(this);
     }
 

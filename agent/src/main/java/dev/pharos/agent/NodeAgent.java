@@ -62,7 +62,7 @@ final class NodeAgent {
     private final ScheduledExecutorService timer =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
 
-    private final AgentParts parts = new AgentParts();
+    private final AgentLifecycle parts = new AgentLifecycle();
 
     private NodeAgent(AgentOptions options) {
         this.options = options;
@@ -70,7 +70,7 @@ final class NodeAgent {
     }
 
     /** Starts an agent, as {@link AgentCommand#start} describes. */
-    static AgentParts start(AgentOptions options) throws IOException {
+    static AgentLifecycle start(AgentOptions options) throws IOException {
         NodeAgent agent = new NodeAgent(options);
         agent.parts.start(agent::open);
         return agent.parts;
@@ -81,7 +81,7 @@ final class NodeAgent {
     }
 
     private void open() throws IOException {
-        Optional<InetSocketAddress> dnsAddress = AgentParts.parseAddress("--dns-addr", options.dnsAddress);
+        Optional<InetSocketAddress> dnsAddress = AgentLifecycle.parseAddress("--dns-addr", options.dnsAddress);
         String urls = options.cluster.members.urls();
         own(timer::shutdown);
         lockDataDir();
@@ -218,7 +218,7 @@ final class NodeAgent {
     private ServiceDefinition.Defaults defaults(String host, Commands commands) {
         InstanceAttributes attributes = InstanceAttributes.EMPTY
                 .withZone(Objects.requireNonNullElse(options.zone, ""))
-                .with(ServiceIndex.NODE, options.node != null ? options.node : AgentParts.hostName());
+                .with(ServiceIndex.NODE, options.node != null ? options.node : AgentLifecycle.hostName());
         return new ServiceDefinition.Defaults(host, attributes, commands);
     }
 
@@ -243,8 +243,10 @@ final class NodeAgent {
     private Optional<String> findObstacleToDefaultEndpoint(String urls) {
         String address = EndpointFlags.DEFAULT_ADDRESS;
         InetSocketAddress socket =
-                AgentParts.parseAddress("--listen-addr", address).orElseThrow();
-        if (Stream.of(urls.split(",", -1)).map(Endpoint::parse).anyMatch(member -> AgentParts.isAt(member, socket))) {
+                AgentLifecycle.parseAddress("--listen-addr", address).orElseThrow();
+        if (Stream.of(urls.split(",", -1))
+                .map(Endpoint::parse)
+                .anyMatch(member -> AgentLifecycle.isAt(member, socket))) {
             return Optional.of(
                     "--endpoints has a member at " + address + "; to turn it on, choose another --listen-addr");
         }

@@ -41,7 +41,7 @@ class DnsTest {
     private static LocalCluster remote;
     private static Client client;
     private static TestAgent dns;
-    private static AgentParts agent;
+    private static AgentLifecycle agent;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {

@@ -73,7 +73,7 @@ class OtherResolversTest {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {
             INSTANCES.forEach(instance -> registerWithBoth(instance, client, consul));
-            AgentParts running = agent.start(cluster.endpoint(), "--dns-domain=consul");
+            AgentLifecycle running = agent.start(cluster.endpoint(), "--dns-domain=consul");
             try (running) {
                 agent.awaitAnswer("orders.service.consul", Type.A, "10.0.0.1", "10.0.0.2");
                 for (String name : NAMES) {
@@ -131,7 +131,7 @@ class OtherResolversTest {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {
             client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{p:1}}");
-            AgentParts running = agent.start(cluster.endpoint());
+            AgentLifecycle running = agent.start(cluster.endpoint());
             try (running) {
                 TestAgent.await(() -> assertThat(folder.resolve("data/dc1.services"))
                         .content(ISO_8859_1)

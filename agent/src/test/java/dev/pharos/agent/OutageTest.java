@@ -39,7 +39,7 @@ class OutageTest {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {
             client.kv().put("discovery/orders/instances/a", "{host:'10.0.0.1',ports:{p:1}}");
-            AgentParts first = agent.start(cluster.endpoint());
+            AgentLifecycle first = agent.start(cluster.endpoint());
             try (first) {
                 agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
                 Instant end = Instant.now().plusSeconds(17);
@@ -64,7 +64,7 @@ class OutageTest {
             }
             checkRestartsWithoutCluster(agent, cluster.endpoint());
 
-            AgentParts last = agent.start(cluster.endpoint());
+            AgentLifecycle last = agent.start(cluster.endpoint());
             try (last) {
                 cluster.member(0).start();
                 TestAgent.await(() -> client.kv().put("discovery/orders/instances/b", "{host:'10.0.0.2',ports:{p:1}}"));
@@ -76,19 +76,19 @@ class OutageTest {
     }
 
     private static void checkRestartsWithoutCluster(TestAgent agent, String endpoint) throws IOException {
-        AgentParts fromDisk = agent.start(endpoint);
+        AgentLifecycle fromDisk = agent.start(endpoint);
         try (fromDisk) {
             agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
             assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered");
         }
-        AgentParts strict = agent.start(endpoint, "--dns-max-stale=15s");
+        AgentLifecycle strict = agent.start(endpoint, "--dns-max-stale=15s");
         try (strict) {
             TestAgent.await(
                     () -> assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered"));
             assertThat(agent.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
         }
         TestAgent fresh = TestAgent.in(agent.folder().resolve("fresh"));
-        AgentParts withoutCopy = fresh.start(endpoint);
+        AgentLifecycle withoutCopy = fresh.start(endpoint);
         try (withoutCopy) {
             assertThat(explanation(fresh.ask(NAME, Type.A))).contains("has not answered yet");
             assertThat(fresh.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
@@ -105,7 +105,7 @@ class OutageTest {
         assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
         TestAgent agent = TestAgent.in(data);
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(data.resolve("etcd")));
-                AgentParts running = new AgentParts();
+                AgentLifecycle running = new AgentLifecycle();
                 RawClient local = RawClient.connect("127.0.0.1:" + agent.etcdPort())) {
             running.own(agent.start(etcd.endpoint(), "--follow=app/"));
             long start = local.put("discovery/orders/instances/1", "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80}}");

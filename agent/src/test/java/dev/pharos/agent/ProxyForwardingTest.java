@@ -225,7 +225,7 @@ final class ProxyForwardingTest {
         }
     }
 
-    private static AgentParts start(String commandLine) throws IOException {
+    private static AgentLifecycle start(String commandLine) throws IOException {
         return AgentCommand.parse(List.of(commandLine.split(" ", -1)))
                 .<AgentCommand>getCommand()
                 .start();
@@ -254,11 +254,11 @@ final class ProxyForwardingTest {
         String one = "127.0.0.1:" + TestAgent.freePort();
         String two = "127.0.0.1:" + TestAgent.freePort();
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"));
-                AgentParts running = new AgentParts();
+                AgentLifecycle running = new AgentLifecycle();
                 RawClient local = RawClient.connect(one)) {
             String command = "grpc-proxy start --endpoints=" + cluster.endpoint() + flags + " --listen-addr=";
             running.own(start(command + one));
-            AgentParts second = running.own(start(command + two));
+            AgentLifecycle second = running.own(start(command + two));
             TestAgent.await(() -> assertThat(clientUrls(local)).containsExactlyInAnyOrder(one, two));
 
             second.close();
@@ -271,7 +271,7 @@ final class ProxyForwardingTest {
     void the_gateway_skips_members_that_are_down_and_closes_with_its_member() throws Exception {
         String address = "127.0.0.1:" + TestAgent.freePort();
         try (LocalCluster cluster = LocalCluster.start(folder);
-                AgentParts running = new AgentParts();
+                AgentLifecycle running = new AgentLifecycle();
                 RawClient local = RawClient.connect(address)) {
             running.own(start("gateway start --listen-addr=" + address + " --retry-delay=1m0s --endpoints=127.0.0.1:1,"
                     + cluster.clientUrl()));

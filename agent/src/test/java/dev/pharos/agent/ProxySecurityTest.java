@@ -211,7 +211,8 @@ final class ProxySecurityTest {
                 file("services-dir", "services.d"),
                 file("cert", "agent.crt"),
                 file("key", "agent.key"));
-        AgentParts parts = AgentCommand.parse(flags).<AgentCommand>getCommand().start();
+        AgentLifecycle parts =
+                AgentCommand.parse(flags).<AgentCommand>getCommand().start();
         try (parts) {
             assertThat(agent.call("GET", "/metrics", "").body()).doesNotContain("proxy");
         }
@@ -318,7 +319,7 @@ final class ProxySecurityTest {
         Path password = Files.writeString(folder.resolve("password"), "secret");
         try (LocalCluster cluster = startCluster();
                 RawClient direct = RawClient.connect(cluster.endpoint());
-                AgentParts running = new AgentParts()) {
+                AgentLifecycle running = new AgentLifecycle()) {
             direct.enableAuth();
             running.own(agent.start(cluster.endpoint(), "--user=agent", "--password-file=" + password));
             TestAgent.await(

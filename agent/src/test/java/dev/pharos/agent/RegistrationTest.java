@@ -62,7 +62,7 @@ class RegistrationTest {
         ServerSocket program = program();
         String definition = "name: legacy\nport: %d\nversion: 1.10\ntags: [%%s]\n".formatted(program.getLocalPort())
                 + "checks: [{tcp: '127.0.0.1:%d', interval: 100ms}]".formatted(program.getLocalPort());
-        AgentParts running = agent.start(cluster.endpoint());
+        AgentLifecycle running = agent.start(cluster.endpoint());
         Watcher watcher = record("legacy", values);
         try (program;
                 running;
@@ -113,7 +113,7 @@ class RegistrationTest {
                 "only allowed in the files",
                 "[".repeat(60_000),
                 "neither YAML nor JSON");
-        AgentParts running = agent.start(cluster.endpoint());
+        AgentLifecycle running = agent.start(cluster.endpoint());
         try (running) {
             for (Map.Entry<String, String> refusal : refusals.entrySet()) {
                 assertThat(agent.call("PUT", "/v1/services/bad", refusal.getKey())

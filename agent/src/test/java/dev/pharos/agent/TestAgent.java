@@ -78,7 +78,7 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
                 .toList();
     }
 
-    AgentParts start(String endpoint, String... flags) throws IOException {
+    AgentLifecycle start(String endpoint, String... flags) throws IOException {
         return AgentCommand.parse(arguments(endpoint, flags))
                 .<AgentCommand>getCommand()
                 .start();

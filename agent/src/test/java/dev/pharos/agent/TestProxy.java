@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The etcd endpoint of an agent in this JVM, without the agent's other parts. */
-record TestProxy(int port, int metricsPort, AgentParts parts) implements AutoCloseable {
+record TestProxy(int port, int metricsPort, AgentLifecycle parts) implements AutoCloseable {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -34,7 +34,7 @@ record TestProxy(int port, int metricsPort, AgentParts parts) implements AutoClo
         List<String> arguments = new ArrayList<>(List.of("--endpoints=" + endpoints, "--metrics-addr=" + metricsPort));
         arguments.addAll(List.of(flags));
         AgentOptions options = AgentCommand.parse(arguments).getCommand();
-        AgentParts parts = new AgentParts();
+        AgentLifecycle parts = new AgentLifecycle();
         try {
             parts.start(() -> parts.openEndpoint(
                     options.endpoint, "127.0.0.1:" + port, options.cluster.connect(endpoints), options.dataDir));

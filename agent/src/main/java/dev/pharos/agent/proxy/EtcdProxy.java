@@ -9,7 +9,7 @@ import dev.pharos.agent.relay.ReadProbes;
 import dev.pharos.agent.relay.ReadProbes.Consistency;
 import dev.pharos.agent.relay.ReadProbes.Probe;
 import dev.pharos.agent.relay.Upstream;
-import dev.pharos.agent.view.ViewReads;
+import dev.pharos.agent.view.PrefixViewReader;
 import dev.pharos.agent.watch.SharedWatches;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Namespace;
@@ -67,9 +67,9 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
     private final Options options;
     private final Upstream upstream;
     private final ReadProbes probes;
-    private final ViewReads views;
+    private final PrefixViewReader views;
     private final SharedWatches watches;
-    private final SharedRenewals renewals;
+    private final SharedLeaseRenewals renewals;
     private final @Nullable ProxyMembers members;
     private final Map<LocalCall, EtcdMethod> openCalls = new HashMap<>();
     private long startedCalls;
@@ -81,10 +81,10 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
         this.options = options;
         this.upstream = new Upstream(client.rpc().channel());
         this.probes = new ReadProbes(upstream);
-        this.views = new ViewReads(upstream, probes, followed, options.maxViewBytes());
+        this.views = new PrefixViewReader(upstream, probes, followed, options.maxViewBytes());
         this.watches = new SharedWatches(
                 upstream, probes, followed.stream().map(KeyRange::prefix).toList(), options.maxSharedWatches());
-        this.renewals = new SharedRenewals(upstream);
+        this.renewals = new SharedLeaseRenewals(upstream);
         this.members =
                 options.members().map(own -> new ProxyMembers(client, own)).orElse(null);
         upstream.loop().execute(views::start);
@@ -166,7 +166,7 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
         if (method.is(EtcdMethod.KEEP_ALIVE)) {
             return renewals.startCall(call, headers);
         }
-        ForwardingCall forwarding = new ForwardingCall(method, call, headers, upstream, views);
+        PassThroughCall forwarding = new PassThroughCall(method, call, headers, upstream, views);
         forwarding.start();
         return forwarding;
     }

@@ -66,7 +66,7 @@ final class PrefixView {
     private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(10));
     private final Queue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::revision));
 
-    private @Nullable SortedEntries entries;
+    private @Nullable SortedKeyValues entries;
 
     /** Has the revision of the entries. */
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -174,10 +174,10 @@ final class PrefixView {
                 .setRangeEnd(keys.rangeEnd().toByteString())
                 .setLimit(FIRST_PAGE_KEYS)
                 .build();
-        loadPage(firstPage, new SortedEntries(), upstream.newestRevision());
+        loadPage(firstPage, new SortedKeyValues(), upstream.newestRevision());
     }
 
-    private void loadPage(RangeRequest request, SortedEntries loaded, long revisionBefore) {
+    private void loadPage(RangeRequest request, SortedKeyValues loaded, long revisionBefore) {
         call(KVGrpc.getRangeMethod(), request, (page, failure) -> {
             if (page == null) {
                 retry(String.valueOf(CompletionCause.of(failure).getMessage()));
@@ -335,7 +335,7 @@ final class PrefixView {
             });
         }
 
-        private void advance(SortedEntries current, WatchResponse response) {
+        private void advance(SortedKeyValues current, WatchResponse response) {
             long revision = response.getHeader().getRevision();
             for (Event event : response.getEventsList()) {
                 changedNanos = System.nanoTime();

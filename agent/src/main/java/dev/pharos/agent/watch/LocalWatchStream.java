@@ -46,7 +46,7 @@ final class LocalWatchStream extends LocalCall {
     /** Has the highest revision that the client has been sent. */
     private ResponseHeader newestHeader = ResponseHeader.getDefaultInstance();
 
-    private @Nullable FeedStream privateFeeds;
+    private @Nullable UpstreamWatchStream privateFeeds;
     private @Nullable ProgressRequest progress;
 
     private long nextId;
@@ -111,9 +111,9 @@ final class LocalWatchStream extends LocalCall {
         onReady();
     }
 
-    FeedStream privateFeedStream() {
+    UpstreamWatchStream privateFeedStream() {
         if (privateFeeds == null || privateFeeds.isClosed()) {
-            privateFeeds = new FeedStream(upstream, caller());
+            privateFeeds = new UpstreamWatchStream(upstream, caller());
         }
         return privateFeeds;
     }

@@ -94,7 +94,7 @@ public final class SharedWatches {
         if (sharedFeeds.size() >= maxSharedFeeds) {
             return Optional.empty();
         }
-        WatchFeed feed = open(new FeedStream(upstream, topic.caller()), topic, startRevision);
+        WatchFeed feed = open(new UpstreamWatchStream(upstream, topic.caller()), topic, startRevision);
         feeds.computeIfAbsent(topic, first -> new ArrayList<>(1)).add(feed);
         sharedFeeds.add(feed);
         // The history that each feed may keep has shrunk. A quiet one wouldn't notice.
@@ -103,13 +103,13 @@ public final class SharedWatches {
     }
 
     /** Opens a feed for one subscriber, on a stream with others. */
-    WatchFeed openPrivate(FeedStream stream, Topic topic, long startRevision) {
+    WatchFeed openPrivate(UpstreamWatchStream stream, Topic topic, long startRevision) {
         WatchFeed feed = open(stream, topic, startRevision);
         privateFeeds.add(feed);
         return feed;
     }
 
-    private WatchFeed open(FeedStream stream, Topic topic, long startRevision) {
+    private WatchFeed open(UpstreamWatchStream stream, Topic topic, long startRevision) {
         WatchFeed feed = new WatchFeed(this, upstream, stream, topic, startRevision);
         feed.start();
         return feed;

@@ -63,7 +63,7 @@ final class WatchFeed {
     private final SharedWatches owner;
     private final Upstream upstream;
     private final Topic topic;
-    private final FeedStream stream;
+    private final UpstreamWatchStream stream;
     private final Set<Subscriber> subscribers = new LinkedHashSet<>();
     private final NavigableMap<Long, List<Event>> history = new TreeMap<>();
     private ResponseHeader header = ResponseHeader.getDefaultInstance();
@@ -79,7 +79,7 @@ final class WatchFeed {
     private boolean isConnected;
     private boolean isAnnouncing;
 
-    WatchFeed(SharedWatches owner, Upstream upstream, FeedStream stream, Topic topic, long startRevision) {
+    WatchFeed(SharedWatches owner, Upstream upstream, UpstreamWatchStream stream, Topic topic, long startRevision) {
         this.owner = owner;
         this.upstream = upstream;
         this.stream = stream;

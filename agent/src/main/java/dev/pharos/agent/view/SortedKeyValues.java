@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Keys with their values in memory. It answers range requests as a server does. */
-final class SortedEntries {
+final class SortedKeyValues {
     /** The objects of an entry. */
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 

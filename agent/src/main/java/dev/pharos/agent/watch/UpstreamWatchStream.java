@@ -24,7 +24,7 @@ import java.util.Set;
  * A watch stream to the cluster. It stops reading while any of its feeds is paused, so it carries either one shared
  * feed or the private feeds of one local stream. It closes with its last feed.
  */
-final class FeedStream extends ClientCall.Listener<WatchResponse> {
+final class UpstreamWatchStream extends ClientCall.Listener<WatchResponse> {
     private static final long ALL_WATCHES = -1;
 
     private final Upstream upstream;
@@ -44,7 +44,7 @@ final class FeedStream extends ClientCall.Listener<WatchResponse> {
     private boolean hasRequestedProgress;
     private boolean isClosed;
 
-    FeedStream(Upstream upstream, Caller caller) {
+    UpstreamWatchStream(Upstream upstream, Caller caller) {
         this.upstream = upstream;
         this.call = upstream.openStream(WatchGrpc.getWatchMethod(), caller, this);
         read();

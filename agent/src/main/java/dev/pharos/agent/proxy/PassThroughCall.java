@@ -6,7 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.pharos.agent.relay.Caller;
 import dev.pharos.agent.relay.LocalCall;
 import dev.pharos.agent.relay.Upstream;
-import dev.pharos.agent.view.ViewReads;
+import dev.pharos.agent.view.PrefixViewReader;
 import dev.pharos.client.channel.ForwardedCall;
 import dev.pharos.client.channel.LeaderRequirement;
 import dev.pharos.wire.error.EtcdError;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Passes a call to the cluster and its responses back, byte for byte, unless a view can answer it. Each side is read
  * only as fast as the other one takes the messages.
  */
-final class ForwardingCall extends LocalCall {
+final class PassThroughCall extends LocalCall {
     /** Field 1 with a length: the header in all of etcd's responses. */
     private static final int HEADER_TAG = 10;
 
@@ -39,15 +39,19 @@ final class ForwardingCall extends LocalCall {
     private final Metadata headers;
     private final Context context = Context.current();
     private final Upstream upstream;
-    private final ViewReads views;
+    private final PrefixViewReader views;
 
     private @Nullable ForwardedCall<byte[], byte[]> forwarded;
     private byte @Nullable [] onlyRequest;
     private boolean wantsRequest;
     private boolean wantsResponse;
 
-    ForwardingCall(
-            EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers, Upstream upstream, ViewReads views) {
+    PassThroughCall(
+            EtcdMethod method,
+            ServerCall<byte[], byte[]> call,
+            Metadata headers,
+            Upstream upstream,
+            PrefixViewReader views) {
         super(call, headers);
         this.method = method;
         this.headers = headers;
@@ -191,7 +195,7 @@ final class ForwardingCall extends LocalCall {
         }
     }
 
-    private final class RangeRead implements ViewReads.Read {
+    private final class RangeRead implements PrefixViewReader.Read {
         private final RangeRequest request;
         private final byte[] encoded;
 
@@ -207,7 +211,7 @@ final class ForwardingCall extends LocalCall {
 
         @Override
         public Caller caller() {
-            return ForwardingCall.this.caller();
+            return PassThroughCall.this.caller();
         }
 
         @Override

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>While no member answers, serializable reads use the last view. The last permission may be old, so it only
  * covers values that were written before it was checked, or just after. </ul>
  */
-public final class ViewReads {
+public final class PrefixViewReader {
     private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long STALE_PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final Duration AWAY_AFTER = Duration.ofSeconds(1);
@@ -82,7 +82,7 @@ public final class ViewReads {
      *
      * @param maxBytes of the keys of one prefix
      */
-    public ViewReads(Upstream upstream, ReadProbes probes, List<Bytes> prefixes, long maxBytes) {
+    public PrefixViewReader(Upstream upstream, ReadProbes probes, List<Bytes> prefixes, long maxBytes) {
         this.upstream = upstream;
         this.probes = probes;
         this.views = prefixes.stream()
@@ -139,7 +139,7 @@ public final class ViewReads {
 
     public void read(Read read) {
         PrefixView view = findView(keysOf(read));
-        if (view == null || !SortedEntries.canAnswer(read.request())) {
+        if (view == null || !SortedKeyValues.canAnswer(read.request())) {
             read.forward();
             return;
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the lease renewals of all local clients with the same credentials over one stream. Each renewal reaches the
  * cluster, and only the cluster answers it: the agent never renews a lease for a client that has stopped asking.
  */
-final class SharedRenewals {
+final class SharedLeaseRenewals {
     /** Of one local client. */
     private static final int MAX_OPEN_RENEWALS = 64;
 
@@ -45,7 +45,7 @@ final class SharedRenewals {
 
     private int streamCount;
 
-    SharedRenewals(Upstream upstream) {
+    SharedLeaseRenewals(Upstream upstream) {
         this.upstream = upstream;
     }
 

@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The listeners and other parts of a running program. It closes them in the reverse order of their start. */
-final class AgentParts implements AutoCloseable {
-    static final System.Logger LOG = System.getLogger(AgentParts.class.getName());
+final class AgentLifecycle implements AutoCloseable {
+    static final System.Logger LOG = System.getLogger(AgentLifecycle.class.getName());
     private static final Pattern ADDRESS = Pattern.compile("(?:\\[?(.*?)]?:)?(\\d{1,5})");
 
     interface Startup {
