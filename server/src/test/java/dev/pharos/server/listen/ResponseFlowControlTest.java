@@ -129,7 +129,10 @@ class ResponseFlowControlTest {
         }
         assertThat(KVGrpc.newBlockingStub(dial()).range(request(LONG_RESPONSE))).isEqualTo(response(LONG_RESPONSE));
 
-        cancelled.acquire();
+        // Each call has a timeout of its own, and would succeed if it were read before. The server cancels those that
+        // it has begun to send, and refuses those that still wait for memory.
+        unreadCalls.forEach(call -> call.whenRefused(cancelled::release));
+        cancelled.acquire(unreadCalls.size());
         unreadCalls.forEach(UnreadCall::read);
         for (UnreadCall each : unreadCalls) {
             assertThat(each.ended.get().getCode()).isNotEqualTo(Status.Code.OK);
@@ -278,6 +281,14 @@ class ResponseFlowControlTest {
             call.start(this, new Metadata());
             call.sendMessage(request(LONG_RESPONSE));
             call.halfClose();
+        }
+
+        void whenRefused(Runnable action) {
+            CompletableFuture<Void> unused = ended.thenAccept(status -> {
+                if (String.valueOf(status.getDescription()).contains("too many requests")) {
+                    action.run();
+                }
+            });
         }
 
         void read() {

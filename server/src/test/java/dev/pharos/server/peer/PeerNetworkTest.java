@@ -36,9 +36,11 @@ final class PeerNetworkTest {
         TestMember one = member(1);
         TestMember two = member(2);
         TestMember.connect(one, two);
+        // A member refuses streams until it knows the other one, which may have counted as a loss.
+        int whileConnecting = one.inbox.losses() + two.inbox.losses();
         exchange(one, two);
         exchange(two, one);
-        assertThat(one.inbox.losses() + two.inbox.losses()).isZero();
+        assertThat(one.inbox.losses() + two.inbox.losses()).isEqualTo(whileConnecting);
     }
 
     @Test
