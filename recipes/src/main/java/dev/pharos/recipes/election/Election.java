@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  * Leader election. The candidate that came first leads, as long as its session lives.
  *
  * <pre>{@code
- * Election election = Election.at(session, "app/leader");
+ * Election election = Election.of(session, "app/leader");
  * try (Leadership leadership = election.campaignAsync("10.0.0.7:80").get()) {
  *     client.kv().commit(Txn.when(leadership.guard()).then(Put.of("app/plan", plan)));
  * }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Curator's recipe of the same name. For work that ends the leadership by returning, use a {@link LeaderSelector}.
  *
  * <pre>{@code
- * try (LeaderLatch latch = LeaderLatch.of(Election.at(session, "app/leader"), "10.0.0.7:80")) {
+ * try (LeaderLatch latch = LeaderLatch.of(Election.of(session, "app/leader"), "10.0.0.7:80")) {
  *     latch.start();
  *     latch.await();
  *     while (latch.hasLeadership()) {

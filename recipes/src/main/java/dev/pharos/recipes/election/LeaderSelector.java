@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Curator's recipe of the same name. For a leadership that lasts until it is closed, use a {@link LeaderLatch}.
  *
  * <pre>{@code
- * Election election = Election.at(session, "app/leader");
+ * Election election = Election.of(session, "app/leader");
  * try (LeaderSelector selector = LeaderSelector.of(election, "10.0.0.7:80", leadership -> planUntilInterrupted())) {
  *     selector.autoRequeue();
  *     selector.start();
