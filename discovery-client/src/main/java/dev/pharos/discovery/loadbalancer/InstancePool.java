@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
 /** The instances among which a {@link LoadBalancingStrategy} chooses; at least one. Immutable. */
 public final class InstancePool {
@@ -44,10 +45,12 @@ public final class InstancePool {
         return instances[index];
     }
 
+    Stream<WeightedInstance> stream() {
+        return Arrays.stream(instances);
+    }
+
     public Optional<WeightedInstance> find(String id) {
-        return Arrays.stream(instances)
-                .filter(instance -> instance.instance().id().equals(id))
-                .findFirst();
+        return stream().filter(instance -> instance.instance().id().equals(id)).findFirst();
     }
 
     /** Picks a random instance, in proportion to the shares. */

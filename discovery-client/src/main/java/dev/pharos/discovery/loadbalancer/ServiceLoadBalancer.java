@@ -67,15 +67,37 @@ public final class ServiceLoadBalancer {
      * {@link #startCall}.
      */
     public Optional<WeightedInstance> choose(LoadBalancingStrategy strategy) {
+        Optional<InstancePool> pool = pool();
+        if (pool.isEmpty()) {
+            metrics.accept(DiscoveryMeter.NO_INSTANCE);
+        }
+        return pool.map(strategy::choose);
+    }
+
+    /**
+     * Chooses by weight among some of the instances, without counting a call, for frameworks that filter instances
+     * themselves. Empty if each of them is unavailable, ejected, or outside a preferred zone that takes all calls.
+     */
+    public Optional<WeightedInstance> chooseAmong(Predicate<ServiceInstance> candidates) {
+        List<WeightedInstance> allowed = pool().stream()
+                .flatMap(InstancePool::stream)
+                .filter(one -> candidates.test(one.instance()))
+                .toList();
+        return allowed.isEmpty() ? Optional.empty() : Optional.of(new InstancePool(allowed).pickRandom());
+    }
+
+    private Optional<InstancePool> pool() {
         CachedPool current = cachedPool;
         ServiceSnapshot snapshot = source.get();
         if (current.snapshot() != snapshot || System.nanoTime() - current.validUntilNanos() >= 0) {
             current = rebuildPool(snapshot, System.nanoTime());
         }
-        if (current.pool().isEmpty()) {
-            metrics.accept(DiscoveryMeter.NO_INSTANCE);
-        }
-        return current.pool().map(strategy::choose);
+        return current.pool();
+    }
+
+    /** Counts a call to the instance with this id; empty if it isn't registered any more. */
+    public Optional<PickedInstance> startCall(String id) {
+        return source.get().find(id).map(instance -> startCall(weighted(instance, System.currentTimeMillis())));
     }
 
     /** Counts a call to the chosen instance. */

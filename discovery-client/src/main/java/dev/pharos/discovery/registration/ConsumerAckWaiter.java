@@ -21,19 +21,22 @@ import java.util.concurrent.CompletableFuture;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ConsumerAckWaiter implements WatchListener {
     private final long revision;
+    private final boolean isNoneEnough;
     private final Map<Bytes, Long> acknowledged = new HashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    private ConsumerAckWaiter(long revision) {
+    private ConsumerAckWaiter(long revision, boolean isNoneEnough) {
         this.revision = revision;
+        this.isNoneEnough = isNoneEnough;
     }
 
     /**
-     * Completes when all consumers have acknowledged the revision. Never completes if there are none, since there may
-     * be consumers that don't write acknowledgements. Cancel the future to stop watching.
+     * Completes when all consumers have acknowledged the revision. Cancel the future to stop watching.
+     *
+     * @param isNoneEnough whether it completes if there are no consumers
      */
-    static CompletableFuture<Void> whenAcked(long revision, Client client, String prefix) {
-        ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision);
+    static CompletableFuture<Void> whenAcked(long revision, Client client, String prefix, boolean isNoneEnough) {
+        ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, isNoneEnough);
         Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
         waiter.done.whenComplete((all, failure) -> watcher.close());
         return waiter.done;
@@ -52,7 +55,8 @@ final class ConsumerAckWaiter implements WatchListener {
                 acknowledged.remove(event.key());
             }
         }
-        if (!acknowledged.isEmpty() && acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
+        if ((isNoneEnough || !acknowledged.isEmpty())
+                && acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
             done.complete(null);
         }
     }

@@ -327,6 +327,19 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      */
     @Override
     public void close() {
+        close(DrainMode.WAIT_FOR_UNKNOWN_CONSUMERS);
+    }
+
+    /** What {@link #close(DrainMode)} does if the service has no consumer that acknowledges. */
+    public enum DrainMode {
+        /** Waits for the whole drain timeout, since there may be consumers that only read. */
+        WAIT_FOR_UNKNOWN_CONSUMERS,
+        /** Doesn't wait. The program gives such consumers time by other means. */
+        KNOWN_CONSUMERS_ONLY
+    }
+
+    /** Deregisters the instance like {@link #close()}, which waits for unknown consumers. */
+    public void close(DrainMode mode) {
         boolean needsDraining;
         synchronized (this) {
             if (closed) {
@@ -343,7 +356,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         monitor.ifPresent(HealthMonitor::close);
         notifyListeners();
         if (needsDraining) {
-            drain();
+            drain(mode);
         }
         key.close();
         session.close();
@@ -353,12 +366,13 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * Announces that the instance stops. Otherwise it would count as lost, and after a mass loss consumers would
      * preserve it.
      */
-    private void drain() {
+    private void drain(DrainMode mode) {
         CompletableFuture<Long> written = key.whenPresent();
         Futures.awaitCompletion(written, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
         String cause = written.isDone() ? "" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
-            CompletableFuture<Void> acknowledged = ConsumerAckWaiter.whenAcked(written.join(), client, ackPrefix);
+            CompletableFuture<Void> acknowledged = ConsumerAckWaiter.whenAcked(
+                    written.join(), client, ackPrefix, mode == DrainMode.KNOWN_CONSUMERS_ONLY);
             Futures.awaitCompletion(acknowledged, drainTimeout);
             acknowledged.cancel(false);
         } else {
