@@ -34,6 +34,7 @@
     <module>discovery-client</module>
     <module>haproxy-template</module>
     <module>agent</module>
+    <module>spring</module>
     <module>console-tests</module>
     <module>samples</module>
     <module>etcdctl</module>
@@ -524,6 +525,10 @@
     <!-- mvn -Pfull verify: runs the long tests, which "mvn verify" leaves out. -->
     <profile>
       <id>full</id>
+      <modules>
+        <module>spring-samples</module>
+        <module>spring-tests</module>
+      </modules>
       <properties>
         <chosen.tests>long &amp; !campaign</chosen.tests>
         <test.jvm />

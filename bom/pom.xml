@@ -41,6 +41,11 @@
         <artifactId>pharos-client-shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>spring-boot-starter-pharos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- For tests: LocalCluster starts servers in the JVM. -->
       <dependency>
         <groupId>dev.pharos</groupId>

@@ -18,7 +18,6 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
     private static final int MIN_PORT = 15_000;
 
     private static final int MAX_PORT = 32_000;
-    private static final int PORTS_PER_MEMBER = 2;
 
     private static final int MAX_RESERVATIONS = 200;
 
@@ -30,16 +29,19 @@ public record LocalMemberAddress(String name, String clientUrl, String peerUrl) 
 
     /** Chooses free ports for these members and reserves them. */
     static List<LocalMemberAddress> allocate(List<String> names, String... flags) {
-        Deque<Integer> ports = new ArrayDeque<>();
-        while (ports.size() < names.size() * PORTS_PER_MEMBER) {
-            int port = ThreadLocalRandom.current().nextInt(MIN_PORT, MAX_PORT);
-            if (reserve(port)) {
-                ports.add(port);
-            }
-        }
+
         return names.stream()
-                .map(name -> new LocalMemberAddress(name, url(ports.remove()), url(ports.remove())).securedBy(flags))
+                .map(name -> new LocalMemberAddress(name, url(reservePort()), url(reservePort())).securedBy(flags))
                 .toList();
+    }
+
+    /** Chooses a free port on the loopback interface that stays free while the process that uses it is restarted. */
+    public static int reservePort() {
+        return ThreadLocalRandom.current()
+                .ints(MAX_PORT - MIN_PORT, MIN_PORT, MAX_PORT)
+                .filter(LocalMemberAddress::reserve)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no free port from " + MIN_PORT + " to " + MAX_PORT));
     }
 
     private static synchronized boolean reserve(int port) {

@@ -1,0 +1,16 @@
+spring:
+  application:
+    name: gateway
+  cloud:
+    gateway:
+      server:
+        webflux:
+          # Routes /orders/** to lb://orders, and likewise for each service as soon as it registers.
+          discovery:
+            locator:
+              enabled: true
+          # Repeats a GET if its instance has crashed.
+          default-filters:
+            - name: Retry
+              args:
+                retries: 20

@@ -1,0 +1,164 @@
+package dev.pharos.spring;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.metrics.ClientMetrics;
+import dev.pharos.client.metrics.MicrometerClientMetrics;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.metrics.DiscoveryMetrics;
+import dev.pharos.discovery.metrics.MicrometerDiscoveryMetrics;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.spring.actuator.PharosEndpoint;
+import dev.pharos.spring.actuator.PharosHealthIndicator;
+import dev.pharos.spring.config.ConfigCache;
+import dev.pharos.spring.config.ConfigProperties;
+import dev.pharos.spring.config.ConfigRefresher;
+import dev.pharos.spring.connection.ClientFactory;
+import dev.pharos.spring.connection.PharosProperties;
+import dev.pharos.spring.coordination.GuardedMethodPostProcessor;
+import dev.pharos.spring.coordination.Leaderships;
+import dev.pharos.spring.coordination.NamedLocks;
+import dev.pharos.spring.integration.PharosLockRegistry;
+import dev.pharos.spring.registration.PharosServiceRegistry;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.bootstrap.BootstrapContext;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Creates the client, the locks and elections, the refresh of imported configuration, and the Actuator's parts. */
+@AutoConfiguration(after = RefreshAutoConfiguration.class)
+@ConditionalOnBooleanProperty(name = "pharos.enabled", matchIfMissing = true)
+@EnableConfigurationProperties({PharosProperties.class, ConfigProperties.class})
+public final class PharosAutoConfiguration {
+    /** Spring Cloud makes the bootstrap context a bean. Contexts that tests create without a start have none. */
+    private static <T> @Nullable T fromBootstrap(ObjectProvider<BootstrapContext> bootstrap, Class<T> type) {
+        BootstrapContext context = bootstrap.getIfUnique();
+        return context == null ? null : context.getOrElse(type, null);
+    }
+
+    @Bean
+    ClientFactory pharosClientFactory(ObjectProvider<BootstrapContext> bootstrap) {
+        return Objects.requireNonNullElseGet(fromBootstrap(bootstrap, ClientFactory.class), ClientFactory::new);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Client pharosClient(ClientFactory factory, PharosProperties properties, ObjectProvider<ClientMetrics> metrics) {
+        Client client = factory.create(properties, metrics.getIfAvailable(() -> ClientMetrics.NONE));
+        factory.logEmbeddedServer();
+        return client;
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Session pharosSession(Client client, PharosProperties properties) {
+        return Session.openRecovering(client, properties.sessionTtl());
+    }
+
+    @Bean
+    NamedLocks pharosLocks(Session session) {
+        return new NamedLocks(session);
+    }
+
+    @Bean
+    Leaderships pharosLeaderships(Session session) {
+        return new Leaderships(session);
+    }
+
+    @Bean
+    static GuardedMethodPostProcessor pharosGuardedMethodPostProcessor(
+            Environment environment, ConfigurableListableBeanFactory beans) {
+        return new GuardedMethodPostProcessor(environment, beans);
+    }
+
+    /** Null if the application imports nothing. */
+    @Bean
+    @DependsOn("pharosClientFactory")
+    @Nullable
+    ConfigCache pharosConfigCache(ObjectProvider<BootstrapContext> bootstrap) {
+        return fromBootstrap(bootstrap, ConfigCache.class);
+    }
+
+    @Bean
+    @ConditionalOnBean(ContextRefresher.class)
+    @ConditionalOnBooleanProperty(name = "pharos.config.watch.enabled", matchIfMissing = true)
+    ConfigRefresher pharosConfigRefresher(
+            ObjectProvider<ConfigCache> cache, ContextRefresher refresher, ConfigProperties properties) {
+        return new ConfigRefresher(
+                Optional.ofNullable(cache.getIfAvailable()),
+                refresher,
+                properties.watch().delay());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockRegistry.class)
+    static class Integration {
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        PharosLockRegistry pharosLockRegistry(NamedLocks locks) {
+            return new PharosLockRegistry(locks);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    static class Metrics {
+        @Bean
+        @ConditionalOnMissingBean
+        ClientMetrics pharosClientMetrics(ObjectProvider<MeterRegistry> registry) {
+            MeterRegistry meters = registry.getIfUnique();
+            return meters == null ? ClientMetrics.NONE : new MicrometerClientMetrics(meters);
+        }
+
+        @Bean
+        @ConditionalOnMissingBean
+        DiscoveryMetrics pharosDiscoveryMetrics(ObjectProvider<MeterRegistry> registry) {
+            MeterRegistry meters = registry.getIfUnique();
+            return meters == null ? DiscoveryMetrics.NONE : new MicrometerDiscoveryMetrics(meters);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    @EnableConfigurationProperties(PharosHealthIndicator.Properties.class)
+    static class HealthReport {
+        @Bean
+        @ConditionalOnEnabledHealthIndicator("pharos")
+        @ConditionalOnMissingBean(name = "pharosHealthIndicator")
+        PharosHealthIndicator pharosHealthIndicator(Client client, PharosHealthIndicator.Properties properties) {
+            return new PharosHealthIndicator(client, properties);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+    static class ActuatorEndpoint {
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        PharosEndpoint pharosEndpoint(
+                ObjectProvider<DiscoveryClient> discovery,
+                ObjectProvider<PharosServiceRegistry> registry,
+                ObjectProvider<ConfigCache> config,
+                Leaderships leaderships) {
+            return new PharosEndpoint(discovery, registry, config, leaderships);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.pharos.spring.coordination;
+
+import dev.pharos.client.model.DurationText;
+import dev.pharos.recipes.lock.LockNotAcquiredException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.expression.MethodBasedEvaluationContext;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.ParameterNameDiscoverer;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.core.log.LogMessage;
+import org.springframework.expression.Expression;
+import org.springframework.expression.ParserContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+
+/** A method with {@link PharosLocked}, {@link PharosLeaderOnly} or both. Immutable. */
+final class GuardedMethod {
+    private static final Log LOG = LogFactory.getLog(PharosLocked.class);
+    private static final ParameterNameDiscoverer PARAMETER_NAMES = new DefaultParameterNameDiscoverer();
+
+    private final Method method;
+    private final boolean isScheduled;
+    private final Optional<String> election;
+    private final Optional<LockRule> lock;
+
+    private record LockRule(Expression name, Duration waitFor, Duration holdAtLeast) {}
+
+    /** @throws IllegalArgumentException if the annotations can't work on this method */
+    GuardedMethod(Method method, Environment environment) {
+        this.method = method;
+        this.isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
+        this.election = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLeaderOnly.class))
+                .map(leader -> leader.value().isEmpty() ? "${spring.application.name}" : leader.value())
+                .map(environment::resolveRequiredPlaceholders);
+        this.lock = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLocked.class))
+                .map(locked -> lockRule(locked, method, environment));
+        Class<?> result = method.getReturnType();
+        Assert.isTrue(
+                (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0,
+                "it must not be private, static or final");
+        Assert.isTrue(election.isEmpty() || result == void.class, "it must return void, because it may be skipped");
+        Assert.isTrue(
+                !Future.class.isAssignableFrom(result)
+                        && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null,
+                "it returns before its work is done; use DistributedLock.acquireAsync instead");
+    }
+
+    static boolean isGuarded(Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, PharosLocked.class)
+                || AnnotatedElementUtils.hasAnnotation(method, PharosLeaderOnly.class);
+    }
+
+    private static LockRule lockRule(PharosLocked locked, Method method, Environment environment) {
+        String name = locked.value().isEmpty()
+                ? ClassUtils.getQualifiedMethodName(method)
+                : environment.resolveRequiredPlaceholders(locked.value());
+        Duration waitFor = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.waitFor()));
+        Duration hold = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
+        Assert.isTrue(!waitFor.isNegative() && !hold.isNegative(), "a duration is negative");
+        Assert.isTrue(waitFor.isZero() || hold.isZero(), "waitFor would repeat the run that holdAtLeast prevents");
+        return new LockRule(
+                new SpelExpressionParser().parseExpression(name, ParserContext.TEMPLATE_EXPRESSION), waitFor, hold);
+    }
+
+    Optional<String> election() {
+        return election;
+    }
+
+    @Nullable
+    Object invoke(MethodInvocation call, NamedLocks locks, Leaderships leaderships) throws Throwable {
+        if (isFollower(leaderships)) {
+            return null;
+        }
+        if (lock.isEmpty()) {
+            return call.proceed();
+        }
+        String name = lockName(lock.get(), call);
+        if (!acquire(locks, name, lock.get().waitFor())) {
+            if (isScheduled && method.getReturnType() == void.class) {
+                LOG.debug(LogMessage.format("Skipped %s, because the lock %s is held", this, name));
+                return null;
+            }
+            throw new LockNotAcquiredException(this + " did not run, because another caller holds the lock " + name
+                    + "; it waited " + DurationText.of(lock.get().waitFor()) + ", as set by waitFor");
+        }
+        long startNanos = System.nanoTime();
+        try {
+            // The leadership may have ended during the wait.
+            return isFollower(leaderships) ? null : call.proceed();
+        } finally {
+            if (!locks.release(name, lock.get().holdAtLeast().minusNanos(System.nanoTime() - startNanos))) {
+                LOG.warn(LogMessage.format(
+                        "%s lost the lock %s while it ran, so another caller may have run at the same time",
+                        this, name));
+            }
+        }
+    }
+
+    private boolean isFollower(Leaderships leaderships) {
+        return election.isPresent() && leaderships.held(election.get()).isEmpty();
+    }
+
+    private String lockName(LockRule rule, MethodInvocation call) {
+        MethodBasedEvaluationContext variables =
+                new MethodBasedEvaluationContext(call.getThis(), method, call.getArguments(), PARAMETER_NAMES) {
+                    /** An unknown variable would be null, and all calls would silently share one lock. */
+                    @Override
+                    public Object lookupVariable(String variable) {
+                        Object value = super.lookupVariable(variable);
+                        if (value == null) {
+                            throw new IllegalArgumentException(
+                                    "#" + variable + " in the lock name of " + GuardedMethod.this
+                                            + " is null, or is not a parameter (is the code compiled with"
+                                            + " -parameters?)");
+                        }
+                        return value;
+                    }
+                };
+        return Objects.requireNonNullElse(rule.name().getValue(variables, String.class), "");
+    }
+
+    private boolean acquire(NamedLocks locks, String name, Duration timeout) {
+        try {
+            return locks.tryAcquire(name, timeout);
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+            throw new LockNotAcquiredException(this + " was interrupted while it waited for the lock " + name);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return method.getDeclaringClass().getSimpleName() + "." + method.getName();
+    }
+}

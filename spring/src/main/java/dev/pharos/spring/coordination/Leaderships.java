@@ -1,0 +1,105 @@
+package dev.pharos.spring.coordination;
+
+import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.recipes.election.Election;
+import dev.pharos.recipes.election.LeaderLatch;
+import dev.pharos.recipes.election.LeaderLatchListener;
+import dev.pharos.recipes.election.Leadership;
+import dev.pharos.recipes.session.Session;
+import java.lang.management.ManagementFactory;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.log.LogMessage;
+
+/**
+ * The elections of the application's {@link PharosLeaderOnly} methods. It campaigns from before the first scheduled job
+ * until after the last one has ended. Thread-safe.
+ */
+public final class Leaderships implements SmartLifecycle {
+    private static final Log LOG = LogFactory.getLog(Leaderships.class);
+
+    /** Below the phase of Spring's schedulers. */
+    private static final int PHASE = 0;
+
+    private final Session session;
+    private final Set<String> names = new HashSet<>();
+    private final Map<String, LeaderLatch> latches = new ConcurrentHashMap<>();
+    private boolean isRunning;
+
+    public Leaderships(Session session) {
+        this.session = session;
+    }
+
+    /** Returns the election with this name, as {@link PharosLeaderOnly} uses it. */
+    public static Election election(Session session, String name) {
+        return Election.of(session, "leaders/" + NamedLocks.escape(name));
+    }
+
+    synchronized void join(String name) {
+        if (names.add(name) && isRunning) {
+            campaign(name);
+        }
+    }
+
+    private void campaign(String name) {
+        String candidate = ManagementFactory.getRuntimeMXBean().getName();
+        LeaderLatch latch = LeaderLatch.of(election(session, name), candidate);
+        Subscription unused = latch.addListener(new LeaderLatchListener() {
+            @Override
+            public void isLeader() {
+                LOG.info(LogMessage.format("This instance now leads %s", name));
+            }
+
+            @Override
+            public void notLeader() {
+                LOG.warn(LogMessage.format("This instance has lost the leadership of %s", name));
+            }
+        });
+        latch.start();
+        latches.put(name, latch);
+    }
+
+    /** Returns the leadership, for its term and for guarded writes; empty if this instance doesn't lead. */
+    public Optional<Leadership> held(String name) {
+        return Optional.ofNullable(latches.get(name)).flatMap(LeaderLatch::leadership);
+    }
+
+    /** Returns for each election whether this instance leads. */
+    public Map<String, Boolean> states() {
+        Map<String, Boolean> states = new TreeMap<>();
+        latches.forEach((name, latch) -> states.put(name, latch.hasLeadership()));
+        return states;
+    }
+
+    @Override
+    public synchronized void start() {
+        if (!isRunning) {
+            isRunning = true;
+            names.forEach(this::campaign);
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        isRunning = false;
+        latches.values().forEach(LeaderLatch::close);
+        latches.clear();
+    }
+
+    @Override
+    public synchronized boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

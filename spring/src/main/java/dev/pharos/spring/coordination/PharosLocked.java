@@ -1,0 +1,41 @@
+package dev.pharos.spring.coordination;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method under a distributed lock, so that only one thread of all applications runs it at a time.
+ *
+ * <pre>{@code
+ * @PharosLocked(value = "order-#{#id}", waitFor = "10s")
+ * public void ship(long id) { ... }
+ * }</pre>
+ *
+ * <p>If the lock isn't acquired, a {@code @Scheduled} method skips this run, and any other method throws
+ * {@link dev.pharos.recipes.lock.LockNotAcquiredException}. The lock is reentrant, and is held around the method's
+ * transaction. As with {@code @Transactional}, a call from the same object isn't intercepted.
+ *
+ * <p>A method that loses its lock isn't stopped. Protect its writes with {@link NamedLocks#held}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface PharosLocked {
+    /**
+     * The name of the lock, shared by all applications. It may contain placeholders, and expressions in
+     * <code>#{...}</code> that refer to the method's parameters. By default, the name of the class and the method.
+     */
+    String value() default "";
+
+    /** How long to wait for the lock, such as {@code 10s}. */
+    String waitFor() default "0s";
+
+    /**
+     * How long the lock stays held from its start, even if the method returns earlier. With this, a short job doesn't
+     * run again on an instance whose clock is a little late. Can't be combined with {@link #waitFor}.
+     */
+    String holdAtLeast() default "0s";
+}

@@ -1,0 +1,109 @@
+package dev.pharos.spring.integration;
+
+import dev.pharos.recipes.election.LeaderSelector;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.spring.coordination.Leaderships;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationEventPublisherAware;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+
+/**
+ * Campaigns for the role of a Spring Integration candidate, and publishes the events that start and stop the endpoints
+ * of that role. Declare it as a bean. The next candidate leads after {@link Candidate#onRevoked} has returned, unless
+ * this one has lost its session. Thread-safe.
+ */
+public final class PharosLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
+    private final Session session;
+    private final Candidate candidate;
+    private final DefaultLeaderEventPublisher events = new DefaultLeaderEventPublisher();
+    private final Context context = new SelectorContext();
+    private volatile @Nullable LeaderSelector selector;
+
+    public PharosLeaderInitiator(Session session, Candidate candidate) {
+        this.session = session;
+        this.candidate = candidate;
+    }
+
+    /** Campaigns with a random id, and only publishes events. */
+    public PharosLeaderInitiator(Session session, String role) {
+        this(session, new DefaultCandidate(UUID.randomUUID().toString(), role));
+    }
+
+    /** Returns the object that says whether this candidate leads, and lets it yield. */
+    public Context getContext() {
+        return context;
+    }
+
+    @Override
+    public void setApplicationEventPublisher(ApplicationEventPublisher publisher) {
+        events.setApplicationEventPublisher(publisher);
+    }
+
+    @Override
+    public synchronized void start() {
+        if (selector == null) {
+            LeaderSelector started = LeaderSelector.of(
+                    Leaderships.election(session, candidate.getRole()), candidate.getId(), leadership -> lead());
+            selector = started;
+            started.autoRequeue();
+            started.start();
+        }
+    }
+
+    /** The selector interrupts this method when the leadership is to end. */
+    private void lead() throws InterruptedException {
+        try {
+            events.publishOnGranted(this, context, candidate.getRole());
+            candidate.onGranted(context);
+            new CountDownLatch(1).await();
+        } finally {
+            try {
+                candidate.onRevoked(context);
+            } finally {
+                events.publishOnRevoked(this, context, candidate.getRole());
+            }
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        LeaderSelector running = selector;
+        selector = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return selector != null;
+    }
+
+    private final class SelectorContext implements Context {
+        @Override
+        public boolean isLeader() {
+            LeaderSelector running = selector;
+            return running != null && running.hasLeadership();
+        }
+
+        @Override
+        public void yield() {
+            LeaderSelector running = selector;
+            if (running != null) {
+                running.interruptLeadership();
+            }
+        }
+
+        @Override
+        public String getRole() {
+            return candidate.getRole();
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package dev.pharos.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.pharos.client.kv.Get;
+import dev.pharos.recipes.lock.LockLostException;
+import dev.pharos.recipes.lock.LockNotAcquiredException;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.spring.coordination.Leaderships;
+import dev.pharos.spring.coordination.NamedLocks;
+import dev.pharos.spring.coordination.PharosLeaderOnly;
+import dev.pharos.spring.coordination.PharosLocked;
+import dev.pharos.spring.integration.PharosLeaderInitiator;
+import dev.pharos.spring.integration.PharosLockRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.integration.leader.Context;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Mono;
+
+@Timeout(120)
+class CoordinationTest extends ApplicationFixture {
+    static class Jobs {
+        @PharosLocked("order/#{#id}")
+        public String ship(long id, Supplier<String> work) {
+            return work.get();
+        }
+
+        @PharosLocked(value = "order/#{#id}", waitFor = "1m")
+        public void shipPatiently(long id) {}
+
+        @PharosLocked("order/#{#misspelt}")
+        public void shipWrongly(long id) {}
+
+        @PharosLeaderOnly
+        public void plan(Runnable work) {
+            work.run();
+        }
+    }
+
+    @EnableScheduling
+    static class Nightly {
+        static final AtomicInteger RUNS = new AtomicInteger();
+
+        @Scheduled(fixedDelay = 10)
+        @PharosLocked(holdAtLeast = "1h")
+        public void run() {
+            RUNS.incrementAndGet();
+        }
+    }
+
+    static class Reactive {
+        @PharosLocked
+        public Mono<String> run() {
+            return Mono.empty();
+        }
+    }
+
+    static class Role {
+        final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+        @Bean
+        PharosLeaderInitiator initiator(Session session) {
+            return new PharosLeaderInitiator(session, "import");
+        }
+
+        @EventListener
+        void record(AbstractLeaderEvent event) {
+            events.add(event.getClass().getSimpleName() + " " + event.getRole());
+        }
+    }
+
+    private int contenders() {
+        return client.kv().get(Get.prefix("locks/")).keyValues().size();
+    }
+
+    @Test
+    void a_locked_method_excludes_other_applications_per_key_and_is_reentrant() {
+        Jobs one = start(Jobs.class).getBean(Jobs.class);
+        Jobs other = start(Jobs.class).getBean(Jobs.class);
+        List<CompletableFuture<Void>> waiting = new ArrayList<>();
+
+        String result = one.ship(1, () -> {
+            assertThatThrownBy(() -> other.ship(1, () -> "both"))
+                    .isInstanceOf(LockNotAcquiredException.class)
+                    .hasMessageContainingAll("Jobs.ship", "order/1");
+            assertThat(other.ship(2, () -> "another order")).isEqualTo("another order");
+            assertThat(one.ship(1, () -> "nested")).isEqualTo("nested");
+            waiting.add(CompletableFuture.runAsync(() -> other.shipPatiently(1)));
+            await().until(() -> contenders() == 2);
+            assertThat(waiting.get(0)).isNotDone();
+            return "shipped";
+        });
+
+        assertThat(result).isEqualTo("shipped");
+        waiting.get(0).join();
+        assertThatThrownBy(() -> one.ship(1, () -> {
+                    throw new IllegalStateException("of the method");
+                }))
+                .hasMessage("of the method");
+        assertThat(contenders()).isZero();
+        assertThatThrownBy(() -> one.shipWrongly(1)).hasMessageContaining("#misspelt");
+    }
+
+    @Test
+    void a_scheduled_job_is_skipped_while_its_lock_is_kept() {
+        start(Nightly.class);
+        await().until(() -> Nightly.RUNS.get() == 1);
+
+        start(Nightly.class).getBean(Nightly.class).run();
+        assertThat(Nightly.RUNS).hasValue(1);
+    }
+
+    @Test
+    void only_the_leader_runs_and_another_takes_over() {
+        ConfigurableApplicationContext leader = start(Jobs.class);
+        await().until(() -> leader.getBean(Leaderships.class).held("orders").isPresent());
+        ConfigurableApplicationContext follower = start(Jobs.class);
+        List<String> runs = new CopyOnWriteArrayList<>();
+
+        leader.getBean(Jobs.class).plan(() -> runs.add("leader"));
+        follower.getBean(Jobs.class).plan(() -> runs.add("follower"));
+        assertThat(runs).containsExactly("leader");
+
+        leader.close();
+        await().untilAsserted(() -> {
+            follower.getBean(Jobs.class).plan(() -> runs.add("follower"));
+            assertThat(runs).contains("follower");
+        });
+    }
+
+    @Test
+    void a_method_that_returns_before_its_work_is_refused_at_the_start() {
+        assertThatThrownBy(() -> start(Reactive.class)).hasMessageContainingAll("Reactive.run", "acquireAsync");
+    }
+
+    @Test
+    @SuppressWarnings("LockNotBeforeTry") // The test takes the lock apart.
+    void the_lock_registry_follows_the_contract_of_locks_and_reports_a_loss() throws Exception {
+        ApplicationContext application = start(Jobs.class);
+        Lock lock = application.getBean(PharosLockRegistry.class).obtain("order/1");
+
+        Thread.currentThread().interrupt();
+        lock.lock();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(lock.tryLock(0, TimeUnit.SECONDS)).isTrue();
+        lock.unlock();
+        assertThat(CompletableFuture.supplyAsync(lock::tryLock).get()).isFalse();
+        assertThatThrownBy(() -> CompletableFuture.runAsync(lock::unlock).get())
+                .hasCauseInstanceOf(IllegalMonitorStateException.class);
+
+        CompletableFuture<Void> lost =
+                application.getBean(NamedLocks.class).held("order/1").lost();
+        client.leases()
+                .revoke(client.kv().get(Get.prefix("locks/")).keyValues().get(0).lease());
+        lost.get();
+        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
+        await().ignoreExceptions()
+                .until(() ->
+                        application.getBean(Jobs.class).ship(1, () -> "again").equals("again"));
+    }
+
+    @Test
+    void a_role_passes_on_when_its_leader_yields() throws InterruptedException {
+        ApplicationContext one = start(Role.class);
+        assertThat(one.getBean(Role.class).events.take()).isEqualTo("OnGrantedEvent import");
+        ApplicationContext other = start(Role.class);
+        await().until(() ->
+                client.kv().get(Get.prefix("leaders/import/")).keyValues().size() == 2);
+        Context leading = one.getBean(PharosLeaderInitiator.class).getContext();
+        assertThat(leading.isLeader()).isTrue();
+
+        leading.yield();
+        assertThat(other.getBean(Role.class).events.take()).isEqualTo("OnGrantedEvent import");
+        assertThat(one.getBean(Role.class).events).containsExactly("OnRevokedEvent import");
+        assertThat(leading.isLeader()).isFalse();
+    }
+}
