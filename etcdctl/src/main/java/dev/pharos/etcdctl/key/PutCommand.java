@@ -10,7 +10,6 @@ import dev.pharos.etcdctl.text.ByteText;
 import dev.pharos.etcdctl.text.GoNumberParser;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -41,7 +40,7 @@ public final class PutCommand implements Command {
         try {
             return ByteText.of(command.processContext().in().readAllBytes());
         } catch (IOException gone) {
-            throw new UncheckedIOException(gone);
+            throw ExitException.error("cannot read the value from standard input: " + gone.getMessage());
         }
     }
 

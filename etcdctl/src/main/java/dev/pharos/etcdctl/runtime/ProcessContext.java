@@ -1,5 +1,6 @@
 package dev.pharos.etcdctl.runtime;
 
+import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -39,7 +40,8 @@ public record ProcessContext(
     /** The context of this JVM. The launcher reports terminals, because Java can't check single streams. */
     public static ProcessContext ofThisProcess() {
         return new ProcessContext(
-                new FileInputStream(FileDescriptor.in),
+                // On JDK 17, FileInputStream.readAllBytes seeks, which fails on a pipe (JDK-8272369).
+                new BufferedInputStream(new FileInputStream(FileDescriptor.in)),
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
                 RawProcessArguments.environment(),

@@ -255,4 +255,11 @@ final class EtcdctlProcessTest {
                             + " --endpoints\n");
         }
     }
+
+    @Test
+    void a_value_may_come_from_a_pipe() throws IOException, InterruptedException {
+        run("printf piped | etcdctl put key");
+
+        assertThat(client.kv().get("key").orElseThrow().value().toUtf8()).isEqualTo("piped");
+    }
 }
