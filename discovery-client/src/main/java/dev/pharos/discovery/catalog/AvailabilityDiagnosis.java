@@ -167,10 +167,13 @@ final class AvailabilityDiagnosis {
     }
 
     /**
-     * Whether the names differ by a typing error: one is a prefix of the other, or at most two adjacent characters
-     * differ.
+     * Whether the names differ by a typing error: only in case, one is a prefix of the other, or at most two adjacent
+     * characters differ.
      */
     private static boolean isSimilar(String entry, String other) {
+        if (entry.equalsIgnoreCase(other)) {
+            return true;
+        }
         int shorter = Math.min(entry.length(), other.length());
         int start = 0;
         while (start < shorter && entry.charAt(start) == other.charAt(start)) {
