@@ -31,6 +31,7 @@ import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
+import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -119,7 +120,7 @@ public final class PharosDiscoveryAutoConfiguration {
         @Bean
         @Fallback
         @ConditionalOnBooleanProperty(
-                name = {"pharos.discovery.register", "spring.cloud.service-registry.auto-registration.enabled"},
+                name = "spring.cloud.service-registry.auto-registration.enabled",
                 matchIfMissing = true)
         PharosAutoRegistration pharosAutoRegistration(
                 ApplicationContext context,
@@ -148,9 +149,14 @@ public final class PharosDiscoveryAutoConfiguration {
                                 "pharosDefaults",
                                 Map.of(
                                         // The cache would keep calling an instance for 35 seconds after it has drained.
-                                        "spring.cloud.loadbalancer.cache.enabled", false,
+                                        "spring.cloud.loadbalancer.cache.enabled",
+                                        false,
+                                        // It only warns that there is no cache.
+                                        "logging.level." + ServiceInstanceListSupplierBuilder.class.getName(),
+                                        "error",
                                         // The query would make every application watch all services.
-                                        "spring.cloud.discovery.client.health-indicator.use-services-query", false)));
+                                        "spring.cloud.discovery.client.health-indicator.use-services-query",
+                                        false)));
             }
         }
     }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
 import dev.pharos.spring.config.ConfigRefresher;
 import dev.pharos.spring.connection.PharosStartupException;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -93,6 +96,11 @@ class ConfigImportTest extends ApplicationFixture {
         assertThat(Stream.of("db.pool.size", "consul.format", "city", "greeting")
                         .map(application.getEnvironment()::getProperty))
                 .containsExactly("7", "yaml", "Zürich", "dev");
+        client.kv()
+                .put(
+                        "settings/orders.yml",
+                        "greeting: plain\n---\nspring.config.activate.on-profile: prod\ngreeting: dev");
+        awaitGreeting(application, "plain");
         client.kv().put("settings/orders.yml", "greeting: one document");
         awaitGreeting(application, "one document");
     }
@@ -129,9 +137,9 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_manual_refresh_reads_the_latest_values_and_keeps_them_during_an_outage() {
-        ApplicationContext application =
-                start(Beans.class, IMPORT, "pharos.config.watch.enabled=false", "pharos.call-timeout=2s");
+        ApplicationContext application = start(Beans.class, IMPORT, "pharos.config.watch.enabled=false");
         assertThat(application.getBeansOfType(ConfigRefresher.class)).isEmpty();
 
         client.kv().put("config/orders/greeting", "kept");
@@ -151,5 +159,17 @@ class ConfigImportTest extends ApplicationFixture {
 
         assertThatThrownBy(() -> start(Beans.class, IMPORT + "localhost:2379"))
                 .hasMessageContaining("contains an address");
+    }
+
+    @Test
+    void a_change_behind_a_malformed_file_is_applied_when_that_is_deleted(CapturedOutput output) {
+        ApplicationContext application = start(Beans.class, IMPORT + ",pharos:database");
+
+        client.kv()
+                .commit(Txn.of(Put.of("config/orders.yml", "a: ["), Put.of("config/database/greeting", "held back")));
+        await().until(() -> output.getAll().contains("is malformed"));
+        client.kv().delete("config/orders.yml");
+
+        awaitGreeting(application, "held back");
     }
 }

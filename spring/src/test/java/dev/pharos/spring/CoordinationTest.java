@@ -24,8 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -132,11 +135,10 @@ class CoordinationTest extends ApplicationFixture {
     @Test
     void only_the_leader_runs_and_another_takes_over() {
         ConfigurableApplicationContext leader = start(Jobs.class);
-        await().until(() -> leader.getBean(Leaderships.class).held("orders").isPresent());
-        ConfigurableApplicationContext follower = start(Jobs.class);
         List<String> runs = new CopyOnWriteArrayList<>();
-
         leader.getBean(Jobs.class).plan(() -> runs.add("leader"));
+        ConfigurableApplicationContext follower = start(Jobs.class);
+
         follower.getBean(Jobs.class).plan(() -> runs.add("follower"));
         assertThat(runs).containsExactly("leader");
 
@@ -192,5 +194,35 @@ class CoordinationTest extends ApplicationFixture {
         assertThat(other.getBean(Role.class).events.take()).isEqualTo("OnGrantedEvent import");
         assertThat(one.getBean(Role.class).events).containsExactly("OnRevokedEvent import");
         assertThat(leading.isLeader()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_stop_passes_nothing_on_while_a_method_runs(boolean isLocked) throws Exception {
+        ConfigurableApplicationContext application = start(Jobs.class);
+        await().until(() ->
+                application.getBean(Leaderships.class).held("orders").isPresent());
+        Jobs jobs = application.getBean(Jobs.class);
+        Thread stopping = new Thread(application::close);
+        Supplier<String> work = () -> {
+            stopping.start();
+            await().until(() -> !stopping.isAlive()
+                    || Stream.of(stopping.getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("awaitEnd")
+                                    && frame.getClassName().endsWith("RunningWork")));
+            assertThat(client.kv()
+                            .get(Get.prefix(isLocked ? "locks/" : "leaders/"))
+                            .keyValues())
+                    .hasSize(1);
+            return "done";
+        };
+
+        if (isLocked) {
+            jobs.ship(1, work);
+        } else {
+            jobs.plan(() -> assertThat(work.get()).isEqualTo("done"));
+        }
+        stopping.join();
+        assertThat(application.isActive()).isFalse();
     }
 }

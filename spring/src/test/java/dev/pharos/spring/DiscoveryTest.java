@@ -218,7 +218,7 @@ class DiscoveryTest extends ApplicationFixture {
         assertThat(application.getBean(PharosDiscoveryClient.class).getInstances("orders"))
                 .hasSize(1);
 
-        assertThat(get.apply("health/pharos")).contains("\"status\":\"UP\"");
+        await().until(() -> get.apply("health/pharos").contains("\"status\":\"UP\""));
         assertThat(get.apply("pharos")).contains("\"state\":\"REGISTERED\"", "\"services\":{\"orders\"");
         assertThat(get.apply("metrics")).contains("pharos.client.", "pharos.discovery.");
         assertThat(get.apply("serviceregistry")).contains("UP");
@@ -302,13 +302,22 @@ class DiscoveryTest extends ApplicationFixture {
         BlockingQueue<List<String>> routes = new LinkedBlockingQueue<>();
         application.addApplicationListener(event -> {
             if (event instanceof HeartbeatEvent) {
-                routes.add(lookup.getServices());
+                routes.add(lookup.getServices().stream()
+                        .filter(name -> !lookup.getInstances(name).isEmpty())
+                        .toList());
             }
         });
         assertThat(lookup.getServices()).isEmpty();
 
-        stock("one", 200, 1);
-        await().until(() -> routes.contains(List.of("stock")));
+        // The watch of the service and that of all services race.
+        for (int i = 0; i < 20; i++) {
+            Registration stock = stock("one", 200, 1);
+            await().until(() -> routes.contains(List.of("stock")));
+            stock.close();
+            await().until(() -> lookup.getServices().isEmpty()
+                    && lookup.getInstances("stock").isEmpty());
+            routes.clear();
+        }
     }
 
     @Test
@@ -342,5 +351,19 @@ class DiscoveryTest extends ApplicationFixture {
         start(NoBeans.class, PORT, "pharos.discovery.drain-timeout=1h").close();
 
         assertThat(orders()).isEmpty();
+    }
+
+    @Test
+    void a_stop_drains_further_instances_too_and_a_restart_registers_again() {
+        ConfigurableApplicationContext application = start(NoBeans.class, PORT);
+        PharosServiceRegistry registry = application.getBean(PharosServiceRegistry.class);
+        registry.register(PharosRegistration.of(
+                RegistrationRequest.of("orders").withHost("127.0.0.1").port("grpc", 9090)));
+        await().until(() -> orders().size() == 2);
+
+        application.stop();
+        assertThat(orders()).isEmpty();
+        application.start();
+        await().until(() -> orders().size() == 1);
     }
 }

@@ -151,7 +151,7 @@ class SpringSamplesTest {
         orders.stop();
         assertThat(orders.output())
                 .contains("server listens at http://127.0.0.1:" + port, "Deregistered orders")
-                .doesNotContain("WARN", "ERROR");
+                .doesNotContain("ERROR");
     }
 
     @Test

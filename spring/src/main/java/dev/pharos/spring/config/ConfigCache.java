@@ -83,7 +83,11 @@ public final class ConfigCache implements AutoCloseable {
                 all.add(new MapPropertySource(name, Map.of()));
             }
         }
-        all.addAll(current);
+        for (PropertySource<?> source : current) {
+            // Spring Boot leaves out a document of another profile. If it is active, it replaces this empty twin.
+            all.add(source);
+            all.add(new MapPropertySource(source.getName(), Map.of()));
+        }
         return all;
     }
 

@@ -14,6 +14,7 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationListener;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.log.LogMessage;
 
 /**
@@ -26,6 +27,9 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
     private final Optional<ConfigCache> imported;
     private final ContextRefresher refresher;
     private final Duration delay;
+    /** A refresh that fails may have loaded some imports without applying them. Used by the refreshing thread. */
+    private boolean hasFailed;
+
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, ConfigRefresher::newThread, new ThreadPoolExecutor.DiscardPolicy());
@@ -66,15 +70,21 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
     private void refresh(ConfigCache cache) {
         isScheduled.set(false);
         try {
-            if (cache.hasChanges()) {
+            if (hasFailed || cache.hasChanges()) {
+                hasFailed = true;
                 LOG.info(LogMessage.format(
                         "Refreshed the configuration from Pharos. Changed: %s", new TreeSet<>(refresher.refresh())));
+                hasFailed = false;
             }
         } catch (PharosStartupException malformed) {
             LOG.error(LogMessage.format(
                     "No change of the configuration is applied until this is corrected. %s", malformed.getMessage()));
         } catch (RuntimeException failure) {
-            LOG.error("Cannot apply the changed configuration from Pharos", failure);
+            LOG.error(
+                    "Some beans keep their old configuration until this value in Pharos is corrected: "
+                            + failure.getMessage() + ": "
+                            + NestedExceptionUtils.getMostSpecificCause(failure).getMessage(),
+                    failure);
         }
     }
 

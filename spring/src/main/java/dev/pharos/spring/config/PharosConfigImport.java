@@ -155,14 +155,15 @@ final class PharosConfigImport extends ConfigDataResource {
             try {
                 cache.sync(resource.contexts);
             } catch (CallFailedException failure) {
-                String problem = "Cannot read the configuration " + resource + ": " + failure.getMessage();
+                String cause = failure.endpointFailures().isEmpty() ? failure.getMessage() : failure.endpointFailures();
+                String problem = "Cannot read the configuration " + resource + ": " + cause;
                 if (!resource.optional && !cache.wasLoaded(resource.contexts)) {
                     throw new PharosStartupException(
                             problem,
                             failure.isTransient()
-                                    ? "Start the server, correct pharos.endpoints, or set"
-                                            + " pharos.embedded.enabled=true. To start without this configuration,"
-                                            + " import optional:pharos: instead."
+                                    ? "Start the server, or correct pharos.endpoints. To start without this"
+                                            + " configuration, import optional:pharos: instead. In a test, use"
+                                            + " @PharosTest or set pharos.enabled=false."
                                     : "Check pharos.auth.*, and that the user may read all keys with these prefixes.",
                             failure);
                 }

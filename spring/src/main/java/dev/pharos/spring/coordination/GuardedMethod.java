@@ -7,6 +7,7 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -41,7 +43,7 @@ final class GuardedMethod {
     private record LockRule(Expression name, Duration waitFor, Duration holdAtLeast) {}
 
     /** @throws IllegalArgumentException if the annotations can't work on this method */
-    GuardedMethod(Method method, Environment environment) {
+    GuardedMethod(Method method, Class<?> beanClass, Environment environment) {
         this.method = method;
         this.isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
                 || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
@@ -49,16 +51,24 @@ final class GuardedMethod {
                 .map(leader -> leader.value().isEmpty() ? "${spring.application.name}" : leader.value())
                 .map(environment::resolveRequiredPlaceholders);
         this.lock = Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, PharosLocked.class))
-                .map(locked -> lockRule(locked, method, environment));
+                .map(locked -> lockRule(locked, ClassUtils.getQualifiedMethodName(method, beanClass), environment));
         Class<?> result = method.getReturnType();
         Assert.isTrue(
                 (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0,
                 "it must not be private, static or final");
         Assert.isTrue(election.isEmpty() || result == void.class, "it must return void, because it may be skipped");
         Assert.isTrue(
-                !Future.class.isAssignableFrom(result)
-                        && ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) == null,
+                !isAsynchronous(method),
                 "it returns before its work is done; use DistributedLock.acquireAsync instead");
+    }
+
+    private static boolean isAsynchronous(Method method) {
+        Class<?> result = method.getReturnType();
+        return Future.class.isAssignableFrom(result)
+                || result == Callable.class
+                || result.getName().startsWith("org.springframework.web.context.request.async.")
+                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(result) != null
+                || KotlinDetector.isSuspendingFunction(method);
     }
 
     static boolean isGuarded(Method method) {
@@ -66,12 +76,11 @@ final class GuardedMethod {
                 || AnnotatedElementUtils.hasAnnotation(method, PharosLeaderOnly.class);
     }
 
-    private static LockRule lockRule(PharosLocked locked, Method method, Environment environment) {
-        String name = locked.value().isEmpty()
-                ? ClassUtils.getQualifiedMethodName(method)
-                : environment.resolveRequiredPlaceholders(locked.value());
+    private static LockRule lockRule(PharosLocked locked, String defaultName, Environment environment) {
+        String name = locked.value().isEmpty() ? defaultName : environment.resolveRequiredPlaceholders(locked.value());
         Duration waitFor = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.waitFor()));
         Duration hold = DurationStyle.detectAndParse(environment.resolveRequiredPlaceholders(locked.holdAtLeast()));
+        Assert.isTrue(!name.contains("#") || name.contains("#{"), "write #{#id} and not #id in the name of the lock");
         Assert.isTrue(!waitFor.isNegative() && !hold.isNegative(), "a duration is negative");
         Assert.isTrue(waitFor.isZero() || hold.isZero(), "waitFor would repeat the run that holdAtLeast prevents");
         return new LockRule(
@@ -82,11 +91,21 @@ final class GuardedMethod {
         return election;
     }
 
+    /** The rest of a call. */
+    interface Body {
+        @Nullable
+        Object run() throws Throwable;
+    }
+
     @Nullable
     Object invoke(MethodInvocation call, NamedLocks locks, Leaderships leaderships) throws Throwable {
-        if (isFollower(leaderships)) {
-            return null;
-        }
+        return election.isEmpty()
+                ? invokeLocked(call, locks, leaderships)
+                : leaderships.runIfLeader(election.get(), () -> invokeLocked(call, locks, leaderships));
+    }
+
+    private @Nullable Object invokeLocked(MethodInvocation call, NamedLocks locks, Leaderships leaderships)
+            throws Throwable {
         if (lock.isEmpty()) {
             return call.proceed();
         }

@@ -15,6 +15,7 @@ import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodClassKey;
 import org.springframework.core.env.Environment;
 import org.springframework.expression.ParseException;
 import org.springframework.util.ClassUtils;
@@ -29,7 +30,7 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
     private final ConfigurableListableBeanFactory beans;
     private final Supplier<NamedLocks> locks;
     private final Supplier<Leaderships> leaderships;
-    private final Map<Method, GuardedMethod> methods = new ConcurrentHashMap<>();
+    private final Map<MethodClassKey, GuardedMethod> methods = new ConcurrentHashMap<>();
 
     public GuardedMethodPostProcessor(Environment environment, ConfigurableListableBeanFactory beans) {
         this.environment = environment;
@@ -54,7 +55,7 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
             beans.registerDependentBean(beans.resolveNamedBean(NamedLocks.class).getBeanName(), name);
             ReflectionUtils.doWithMethods(
                     type,
-                    method -> guarded(method)
+                    method -> guarded(method, type)
                             .election()
                             .ifPresent(election -> leaderships.get().join(election)),
                     ReflectionUtils.USER_DECLARED_METHODS.and(GuardedMethod::isGuarded));
@@ -62,9 +63,11 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
         return super.postProcessAfterInitialization(bean, name);
     }
 
-    private GuardedMethod guarded(Method method) {
+    private GuardedMethod guarded(Method method, Class<?> type) {
         try {
-            return methods.computeIfAbsent(method, first -> new GuardedMethod(method, environment));
+            return methods.computeIfAbsent(
+                    new MethodClassKey(method, type),
+                    first -> new GuardedMethod(method, ClassUtils.getUserClass(type), environment));
         } catch (IllegalArgumentException | ParseException invalid) {
             throw new IllegalStateException(
                     "Cannot guard " + ClassUtils.getQualifiedMethodName(method) + " with a Pharos lock or leadership: "
@@ -75,7 +78,7 @@ public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAd
 
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Class<?> type = AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(call.getThis()));
-        return guarded(AopUtils.getMostSpecificMethod(call.getMethod(), type))
+        return guarded(AopUtils.getMostSpecificMethod(call.getMethod(), type), type)
                 .invoke(call, locks.get(), leaderships.get());
     }
 }

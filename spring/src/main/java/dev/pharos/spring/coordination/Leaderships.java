@@ -12,15 +12,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.log.LogMessage;
 
 /**
  * The elections of the application's {@link PharosLeaderOnly} methods. It campaigns from before the first scheduled job
- * until after the last one has ended. Thread-safe.
+ * until the last method has returned, for which a stop waits up to 30 seconds. Thread-safe.
  */
 public final class Leaderships implements SmartLifecycle {
     private static final Log LOG = LogFactory.getLog(Leaderships.class);
@@ -28,10 +32,14 @@ public final class Leaderships implements SmartLifecycle {
     /** Below the phase of Spring's schedulers. */
     private static final int PHASE = 0;
 
+    private static final int FIRST_RESULT_SECONDS = 5;
+
     private final Session session;
     private final Set<String> names = new HashSet<>();
     private final Map<String, LeaderLatch> latches = new ConcurrentHashMap<>();
-    private boolean isRunning;
+    private final Map<String, CompletableFuture<Void>> firstResults = new ConcurrentHashMap<>();
+    private final RunningWork methods = new RunningWork();
+    private volatile boolean isRunning;
 
     public Leaderships(Session session) {
         this.session = session;
@@ -49,11 +57,25 @@ public final class Leaderships implements SmartLifecycle {
     }
 
     private void campaign(String name) {
-        String candidate = ManagementFactory.getRuntimeMXBean().getName();
-        LeaderLatch latch = LeaderLatch.of(election(session, name), candidate);
+        if (latches.containsKey(name)) {
+            return;
+        }
+        String candidate = ManagementFactory.getRuntimeMXBean().getName() + "/" + UUID.randomUUID();
+        Election election = election(session, name);
+        LeaderLatch latch = LeaderLatch.of(election, candidate);
+        CompletableFuture<Void> firstResult = new CompletableFuture<>();
+        Subscription observer =
+                election.observe(leader -> leader.filter(other -> !other.value().equals(candidate))
+                        .ifPresent(other -> firstResult.complete(null)));
+        firstResults.put(
+                name,
+                firstResult
+                        .completeOnTimeout(null, FIRST_RESULT_SECONDS, TimeUnit.SECONDS)
+                        .thenRun(observer::close));
         Subscription unused = latch.addListener(new LeaderLatchListener() {
             @Override
             public void isLeader() {
+                firstResult.complete(null);
                 LOG.info(LogMessage.format("This instance now leads %s", name));
             }
 
@@ -62,13 +84,26 @@ public final class Leaderships implements SmartLifecycle {
                 LOG.warn(LogMessage.format("This instance has lost the leadership of %s", name));
             }
         });
-        latch.start();
         latches.put(name, latch);
+        latch.start();
     }
 
     /** Returns the leadership, for its term and for guarded writes; empty if this instance doesn't lead. */
     public Optional<Leadership> held(String name) {
         return Optional.ofNullable(latches.get(name)).flatMap(LeaderLatch::leadership);
+    }
+
+    /** Runs the method if this instance leads and isn't stopping. */
+    @Nullable
+    Object runIfLeader(String name, GuardedMethod.Body method) throws Throwable {
+        // Otherwise, no instance would run a method that is called right at the start.
+        Optional.ofNullable(firstResults.get(name)).ifPresent(CompletableFuture::join);
+        methods.begin();
+        try {
+            return isRunning && held(name).isPresent() ? method.run() : null;
+        } finally {
+            methods.end();
+        }
     }
 
     /** Returns for each election whether this instance leads. */
@@ -89,12 +124,15 @@ public final class Leaderships implements SmartLifecycle {
     @Override
     public synchronized void stop() {
         isRunning = false;
-        latches.values().forEach(LeaderLatch::close);
-        latches.clear();
+        // Otherwise the leaderships end with the session, as late as possible.
+        if (methods.awaitEnd("a leadership")) {
+            latches.values().forEach(LeaderLatch::close);
+            latches.clear();
+        }
     }
 
     @Override
-    public synchronized boolean isRunning() {
+    public boolean isRunning() {
         return isRunning;
     }
 

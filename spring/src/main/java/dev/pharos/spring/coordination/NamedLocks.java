@@ -15,11 +15,12 @@ import java.util.concurrent.TimeUnit;
  * Distributed locks by name that belong to a thread and are reentrant. {@link PharosLocked} and the lock registry for
  * Spring Integration both use them, so they exclude each other. Thread-safe.
  */
-public final class NamedLocks {
+public final class NamedLocks implements AutoCloseable {
     private static final String PREFIX = "locks/";
 
     private final Session session;
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
+    private final RunningWork holders = new RunningWork();
 
     private record Owner(Thread thread, String name) {
         static Owner current(String name) {
@@ -60,7 +61,10 @@ public final class NamedLocks {
         }
         Optional<LockHandle> handle =
                 DistributedLock.of(session, PREFIX + escape(name)).tryAcquire(timeout);
-        handle.ifPresent(acquired -> holds.put(owner, new Hold(acquired, 1)));
+        handle.ifPresent(acquired -> {
+            holders.begin();
+            holds.put(owner, new Hold(acquired, 1));
+        });
         return handle.isPresent();
     }
 
@@ -97,6 +101,7 @@ public final class NamedLocks {
             return wasHeld;
         }
         holds.remove(Owner.current(name));
+        holders.end();
         if (delay.compareTo(Duration.ZERO) > 0) {
             CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
                     .execute(() -> {
@@ -106,5 +111,11 @@ public final class NamedLocks {
             hold.handle().close();
         }
         return wasHeld;
+    }
+
+    /** Waits up to 30 seconds for the holders, because the session closes next and releases their locks. */
+    @Override
+    public void close() {
+        holders.awaitEnd("a lock");
     }
 }

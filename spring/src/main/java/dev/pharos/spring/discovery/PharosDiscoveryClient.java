@@ -9,6 +9,7 @@ import dev.pharos.discovery.catalog.ServiceView;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +27,10 @@ public final class PharosDiscoveryClient
     private final LookupProperties properties;
     private final ApplicationEventPublisher events;
     private final AtomicLong heartbeats = new AtomicLong();
+    private final Map<String, ServiceLookup> lookups = new ConcurrentHashMap<>();
 
-    /** Watches all services. Most applications never ask for their names. Guarded by this object's monitor. */
-    private @Nullable ServiceCatalog catalog;
+    /** Watches all services. Most applications never ask for their names. Set under this object's monitor. */
+    private volatile @Nullable ServiceCatalog catalog;
 
     public PharosDiscoveryClient(
             DiscoveryClient discovery, LookupProperties properties, ApplicationEventPublisher events) {
@@ -54,21 +56,54 @@ public final class PharosDiscoveryClient
     }
 
     CompletableFuture<List<ServiceInstance>> instances(String service) {
-        ServiceView view = discovery.service(service);
-        if (view.ready().isDone()) {
-            return CompletableFuture.completedFuture(available(view));
-        }
-        return view.whenAvailable(properties.timeout())
-                .thenApply(snapshot -> available(view))
-                .exceptionallyCompose(failure -> view.ready().isDone()
-                        ? CompletableFuture.completedFuture(available(view))
-                        : CompletableFuture.failedFuture(failure));
+        return lookups.computeIfAbsent(service, ServiceLookup::new).instances();
     }
 
-    private static List<ServiceInstance> available(ServiceView view) {
-        return view.snapshot().available().stream()
-                .<ServiceInstance>map(PharosServiceInstance::new)
-                .toList();
+    /** Looks up one service. Each wait for the registry stays in memory until it answers, so callers share them. */
+    private final class ServiceLookup {
+        private final ServiceView view;
+        private final CompletableFuture<?> ready;
+        private CompletableFuture<?> waiting = CompletableFuture.completedFuture(null);
+
+        ServiceLookup(String service) {
+            view = discovery.service(service);
+            ready = view.ready();
+            // This watch may lag behind that of all services, and a gateway builds no route without an instance.
+            Subscription unused = view.addListener((before, after) -> publishHeartbeat());
+        }
+
+        CompletableFuture<List<ServiceInstance>> instances() {
+            List<ServiceInstance> known = available();
+            if (!known.isEmpty()) {
+                return CompletableFuture.completedFuture(known);
+            }
+            if (ready.isDone()) {
+                return CompletableFuture.completedFuture(available());
+            }
+            return awaitRegistry().thenApply(answered -> available());
+        }
+
+        private synchronized CompletableFuture<?> awaitRegistry() {
+            if (waiting.isDone()) {
+                waiting = view.whenAvailable(properties.timeout())
+                        .exceptionallyCompose(failure -> view.ready().isDone()
+                                ? CompletableFuture.completedFuture(view.snapshot())
+                                : CompletableFuture.failedFuture(failure));
+            }
+            return waiting;
+        }
+
+        private List<ServiceInstance> available() {
+            return view.snapshot().available().stream()
+                    .<ServiceInstance>map(PharosServiceInstance::new)
+                    .toList();
+        }
+    }
+
+    private void publishHeartbeat() {
+        if (catalog != null) {
+            events.publishEvent(new HeartbeatEvent(this, heartbeats.incrementAndGet()));
+        }
     }
 
     /**
@@ -95,8 +130,7 @@ public final class PharosDiscoveryClient
     private synchronized ServiceCatalog catalog() {
         if (catalog == null) {
             catalog = discovery.catalog();
-            Subscription unused = catalog.addListener(
-                    update -> events.publishEvent(new HeartbeatEvent(this, heartbeats.incrementAndGet())));
+            Subscription unused = catalog.addListener(update -> publishHeartbeat());
         }
         return catalog;
     }

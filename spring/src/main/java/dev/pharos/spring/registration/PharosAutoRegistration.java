@@ -5,7 +5,6 @@ import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationState;
 import dev.pharos.spring.connection.PharosStartupException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
@@ -17,8 +16,10 @@ import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationListener;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.log.LogMessage;
 
@@ -29,10 +30,7 @@ import org.springframework.core.log.LogMessage;
  * <p>It doesn't extend Spring Cloud's base class, which registers before the application's runners have finished, and
  * needs a web server on the class path. It publishes the same events and calls the same hooks.
  */
-public final class PharosAutoRegistration
-        implements AutoServiceRegistration,
-                SmartLifecycle,
-                ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+public final class PharosAutoRegistration implements AutoServiceRegistration, SmartLifecycle, SmartApplicationListener {
     private static final Log LOG = LogFactory.getLog(PharosAutoRegistration.class);
 
     private final ApplicationContext context;
@@ -41,6 +39,7 @@ public final class PharosAutoRegistration
     private final RegistrationProperties properties;
     private final Duration timeout;
     private boolean isRunning;
+    private boolean isReady;
 
     /** Creates the registration, for which the start waits at most for the timeout. */
     public PharosAutoRegistration(
@@ -57,11 +56,30 @@ public final class PharosAutoRegistration
     }
 
     @Override
-    public synchronized void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-        boolean isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return AvailabilityChangeEvent.class.isAssignableFrom(type) || ContextClosedEvent.class.isAssignableFrom(type);
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        // Child contexts pass their events up.
+        if (event.getSource() instanceof ApplicationContext source && !source.equals(context)) {
+            return;
+        }
+        if (event instanceof ContextClosedEvent) {
+            // This comes before the first phase of the shutdown, in which a gRPC server already stops.
+            stop();
+        } else if (event instanceof AvailabilityChangeEvent<?> change
+                && change.getState() instanceof ReadinessState state) {
+            setReady(state == ReadinessState.ACCEPTING_TRAFFIC);
+        }
+    }
+
+    private synchronized void setReady(boolean ready) {
+        isReady = ready;
         if (registry.find(instance).isPresent()) {
-            registry.setReady(instance, isReady);
-        } else if (isReady && isRunning) {
+            registry.setReady(instance, ready);
+        } else if (ready && isRunning && properties.register()) {
             register();
         }
     }
@@ -114,25 +132,18 @@ public final class PharosAutoRegistration
     @Override
     public synchronized void start() {
         isRunning = true;
+        setReady(isReady);
     }
 
-    /** Runs in the first phase of the shutdown, while the web server still accepts calls. */
+    /** Drains the application and all further instances that it has registered, while its servers still take calls. */
     @Override
     public synchronized void stop() {
         isRunning = false;
-        Optional<Registration> registration = registry.find(instance);
-        if (registration.isEmpty()) {
+        if (registry.registrations().isEmpty()) {
             return;
         }
-        // The discovery client reports this, too, but to the JDK's logging, which ends when the JVM begins to exit.
-        if (registration.get().state() != RegistrationState.REGISTERED) {
-            LOG.warn("Consumers may not learn that " + instance + " stops: "
-                    + registration.get().problem());
-        }
-        hooks().forEach(hook -> hook.postProcessBeforeStopRegister(instance));
-        registry.deregister(instance);
-        hooks().forEach(hook -> hook.postProcessAfterStopRegister(instance));
-        LOG.info(LogMessage.format("Deregistered %s from Pharos", instance));
+        registry.find(instance).ifPresent(this::deregister);
+        registry.close();
         try {
             // A consumer confirms that it no longer chooses this instance. Nobody can confirm that the calls for which
             // it has already chosen it have arrived.
@@ -140,6 +151,17 @@ public final class PharosAutoRegistration
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void deregister(Registration registration) {
+        // The discovery client reports this, too, but to the JDK's logging, which ends when the JVM begins to exit.
+        if (registration.state() != RegistrationState.REGISTERED) {
+            LOG.warn("Consumers may not learn that " + instance + " stops: " + registration.problem());
+        }
+        hooks().forEach(hook -> hook.postProcessBeforeStopRegister(instance));
+        registry.deregister(instance);
+        hooks().forEach(hook -> hook.postProcessAfterStopRegister(instance));
+        LOG.info("Deregistered " + instance + " from Pharos");
     }
 
     @Override

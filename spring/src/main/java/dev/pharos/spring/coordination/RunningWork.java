@@ -1,0 +1,42 @@
+package dev.pharos.spring.coordination;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.LogFactory;
+
+/**
+ * Counts work that a lock or a leadership protects, so that a stopping application doesn't pass these on too early.
+ * Spring's schedulers don't always wait for their jobs. Thread-safe.
+ */
+final class RunningWork {
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    private int count;
+
+    synchronized void begin() {
+        count++;
+    }
+
+    synchronized void end() {
+        count--;
+        notifyAll();
+    }
+
+    /** Waits until no work runs. Returns false, and warns, if some still runs after the timeout. */
+    synchronized boolean awaitEnd(String protection) {
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            while (count > 0 && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            }
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+        }
+        if (count > 0) {
+            LogFactory.getLog(RunningWork.class)
+                    .warn("The application stops while work under " + protection
+                            + " still runs. Another instance may begin before it has ended.");
+        }
+        return count == 0;
+    }
+}
