@@ -28,6 +28,7 @@ import dev.pharos.server.adapter.MemberHealthAdapter;
 import dev.pharos.server.adapter.PeerMembershipSync;
 import dev.pharos.server.adapter.SnapshotTransferAdapter;
 import dev.pharos.server.auth.Authenticator;
+import dev.pharos.server.bootstrap.AutoJoin;
 import dev.pharos.server.bootstrap.Bootstrap;
 import dev.pharos.server.bootstrap.BootstrapSources;
 import dev.pharos.server.bootstrap.MemberRemovedException;
@@ -215,6 +216,11 @@ public final class KvServer implements AutoCloseable {
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
+        resources.register(AutoJoin.startPromotion(
+                options,
+                log,
+                member.memberId(),
+                () -> member.applied().cluster().state())::run);
     }
 
     private void lockDataDir(DataDir dataDir, RestoreCheck restoreCheck) throws InterruptedException {

@@ -92,6 +92,11 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
             throw new ServerStartException(contradiction.get());
         }
         ClusterJoin join = new ClusterJoin(cluster, name, sources);
+        if (options.bootstrap().autoJoin()) {
+            Optional<Bootstrap> founder =
+                    isNew ? Optional.of(createFounder(cluster, name, initialMembers.token())) : Optional.empty();
+            return new AutoJoin(options, sources.log()).enter(join, founder);
+        }
         return isNew ? foundCluster(initialMembers, name, join) : join.run();
     }
 

@@ -34,7 +34,11 @@ final class ClusterJoin {
                 .orElseThrow(
                         () -> new ServerStartException("cannot fetch cluster info from peer urls: could not retrieve"
                                 + " cluster information from the given URLs"));
-        ClusterMember self = findSelf(remote);
+        return joinAs(findSelf(remote), remote);
+    }
+
+    /** Joins as a member that the cluster has already added. */
+    Bootstrap joinAs(ClusterMember self, RemoteCluster remote) throws InterruptedException {
         Bootstrap joining = new Bootstrap(new LogIdentity(self.id(), remote.clusterId()), List.of(), remote.members());
         requireSupportedVersion(joining.peers());
         return joining;

@@ -108,6 +108,7 @@ final class MemberFlags {
                                 TEXT,
                                 "etcd-cluster",
                                 "Distinguishes clusters that have the same members."),
+                        flag("auto-join", BOOL, "false", "Without data, add this member to the running cluster."),
                         flag(
                                 "strict-reconfig-check",
                                 BOOL,

@@ -121,6 +121,9 @@ final class OptionValidator {
                 bootstrapMethods > 1,
                 "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\","
                         + " \"discovery-endpoints\" or \"discovery-srv\"");
+        rejectIf(
+                hasToken && values.isTrue("auto-join"),
+                "--auto-join needs --initial-cluster or --discovery-srv, not --discovery-token");
         rejectIf(hasEndpoints != hasToken, "both --discovery-token and --discovery-endpoints must be set");
     }
 

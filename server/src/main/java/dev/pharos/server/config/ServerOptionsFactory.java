@@ -76,6 +76,7 @@ final class ServerOptionsFactory {
                         ? BootstrapOptions.ClusterState.NEW
                         : BootstrapOptions.ClusterState.EXISTING,
                 values.text("initial-cluster-token"),
+                values.isTrue("auto-join"),
                 values.isTrue("strict-reconfig-check"),
                 values.intValue("max-learners"),
                 discovery());

@@ -80,6 +80,7 @@ class FlagTableTest {
         assertThat(TABLE.current().keySet())
                 .filteredOn(name -> !etcdFlags.contains(name))
                 .containsExactlyInAnyOrder(
+                        "auto-join",
                         "port-offset",
                         "enable-console",
                         "max-connections-per-address",

@@ -1,0 +1,207 @@
+package dev.pharos.server.bootstrap;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.server.bootstrap.discovery.ClusterDiscoveryException;
+import dev.pharos.server.bootstrap.discovery.EndpointConnection;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.peer.client.RemoteCluster;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * {@code --auto-join}: a member without data does what an operator would, through the client API of the others.
+ *
+ * <pre>
+ *   the cluster has no member with these peer URLs  ->  add a learner
+ *   it has one that has run                         ->  remove it: its log and its votes are lost
+ *   it has one that has never run                   ->  start as that member, and ask for a vote when caught up
+ * </pre>
+ *
+ * <p>Each step begins with a new look at the cluster, so an interrupted join continues at the next start. The cluster
+ * itself refuses changes that would cost its quorum. Used by one thread.
+ */
+public final class AutoJoin {
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final long RETRY_MILLIS = 500;
+
+    private final ServerOptions options;
+    private final ServerLog log;
+    private final Set<String> peerUrls;
+    private int attempts;
+    private String obstacle = "";
+
+    AutoJoin(ServerOptions options, ServerLog log) {
+        this.options = options;
+        this.log = log;
+        this.peerUrls = options.member().urls().advertisePeer().stream()
+                .map(Object::toString)
+                .collect(Collectors.toSet());
+    }
+
+    /** @param founder how this member would found the cluster; empty if it must not */
+    Bootstrap enter(ClusterJoin join, Optional<Bootstrap> founder) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        // A cluster that has answered once exists, even if it is silent later.
+        boolean isRunning = false;
+        while (System.nanoTime() - deadline < 0) {
+            Optional<RemoteCluster> remote = join.fetchRemoteCluster();
+            if (founder.isPresent()
+                    && remote.map(view -> awaitsFounder(view, founder.get())).orElse(!isRunning)) {
+                return founder.get();
+            }
+            if (remote.isEmpty()) {
+                report("no other member of --initial-cluster answers");
+            } else {
+                isRunning = true;
+                Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
+                        .flatMap(Function.identity())
+                        .flatMap(remote.get()::member);
+                if (self.isPresent()) {
+                    return join.joinAs(self.get(), remote.get());
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+        throw new ServerStartException(
+                "could not join the cluster in " + TIMEOUT.toMinutes() + " minutes: " + obstacle);
+    }
+
+    /** The other founders may have no quorum without this one, so they can't be asked through their client API. */
+    private static boolean awaitsFounder(RemoteCluster remote, Bootstrap founder) {
+        return remote.clusterId() == founder.identity().clusterId()
+                && remote.member(founder.identity().memberId())
+                        .filter(self -> !self.hasStarted() && self.clientUrls().isEmpty())
+                        .isPresent();
+    }
+
+    /** Takes the next step. Returns the ID of this member once the cluster waits for it. */
+    private Optional<Long> prepare(EndpointConnection voter) {
+        // Linearizable, because a stale list could show a member as never started that has already voted.
+        MemberListResponse list = call(
+                voter,
+                cluster -> cluster.memberList(
+                        MemberListRequest.newBuilder().setLinearizable(true).build()));
+        Optional<Member> self = list.getMembersList().stream()
+                .filter(member -> Set.copyOf(member.getPeerURLsList()).equals(peerUrls))
+                .findFirst();
+        if (self.isEmpty()) {
+            MemberAddRequest add = MemberAddRequest.newBuilder()
+                    .addAllPeerURLs(peerUrls)
+                    .setIsLearner(true)
+                    .build();
+            long id = call(voter, cluster -> cluster.memberAdd(add)).getMember().getID();
+            log.info("auto-join: added this member as a learner")
+                    .with("member-id", Long.toHexString(id))
+                    .write();
+            return Optional.empty();
+        }
+        long id = self.get().getID();
+        if (self.get().getClientURLsList().isEmpty()) {
+            return Optional.of(id);
+        }
+        call(
+                voter,
+                cluster -> cluster.memberRemove(
+                        MemberRemoveRequest.newBuilder().setID(id).build()));
+        log.warn("auto-join: removed the former member with these peer URLs, because its data is gone")
+                .with("member-id", Long.toHexString(id))
+                .write();
+        return Optional.empty();
+    }
+
+    /**
+     * Starts to ask for this member's promotion, if it is a learner with {@code --auto-join}.
+     *
+     * @return stops asking
+     */
+    public static Runnable startPromotion(
+            ServerOptions options, ServerLog log, long self, Supplier<ClusterState> cluster) {
+        if (!options.bootstrap().autoJoin() || !isLearner(self, cluster.get())) {
+            return () -> {};
+        }
+        Thread thread = new Thread(() -> new AutoJoin(options, log).promote(self, cluster), "auto-join");
+        thread.setDaemon(true);
+        thread.start();
+        return thread::interrupt;
+    }
+
+    private static boolean isLearner(long self, ClusterState cluster) {
+        return cluster.member(self).filter(ClusterMember::isLearner).isPresent();
+    }
+
+    private void promote(long self, Supplier<ClusterState> state) {
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(self).build();
+        try {
+            while (isLearner(self, state.get())) {
+                callVoter(
+                                state.get().members().values(),
+                                voter -> call(voter, cluster -> cluster.memberPromote(request)))
+                        .ifPresent(promoted ->
+                                log.info("auto-join: this member now votes").write());
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
+        } catch (ClusterDiscoveryException refused) {
+            log.error("auto-join: this member stays a learner until you run `etcdctl member promote`")
+                    .with("error", String.valueOf(refused.getMessage()))
+                    .write();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Makes requests to one of the other voters, to each in turn. Empty if they failed and may be repeated. */
+    private <T> Optional<T> callVoter(Collection<ClusterMember> members, Function<EndpointConnection, T> requests) {
+        List<String> endpoints = members.stream()
+                .filter(member ->
+                        !member.isLearner() && !Set.copyOf(member.peerUrls()).equals(peerUrls))
+                .flatMap(member -> member.clientUrls().stream())
+                .filter(url -> url.startsWith("http"))
+                .toList();
+        if (endpoints.isEmpty()) {
+            report("no other member serves clients yet");
+            return Optional.empty();
+        }
+        String endpoint = endpoints.get(Math.floorMod(attempts++, endpoints.size()));
+        try (EndpointConnection voter =
+                new EndpointConnection(endpoint, options.bootstrap().discovery())) {
+            return Optional.of(requests.apply(voter));
+        } catch (StatusRuntimeException failure) {
+            report(failure.getMessage()
+                    + (failure.getCause() == null
+                            ? ""
+                            : ": " + endpoint + ": " + failure.getCause().getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private static <T> T call(EndpointConnection voter, Function<ClusterBlockingStub, T> request) {
+        return voter.call(ClusterGrpc::newBlockingStub, request);
+    }
+
+    private void report(String reason) {
+        if (!reason.equals(obstacle)) {
+            obstacle = reason;
+            log.info("auto-join: waiting").with("reason", reason).write();
+        }
+    }
+}
