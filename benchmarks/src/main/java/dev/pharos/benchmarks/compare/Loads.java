@@ -24,7 +24,8 @@ final class Loads {
             new Load("keep-alive", LeaseLoads::renew));
 
     /** Restart the server several times, in a folder of their own. */
-    static final List<Load> STARTS = List.of(new Load("first-second", StartLoads::firstSecond));
+    static final List<Load> STARTS =
+            List.of(new Load("first-second", StartLoads::firstSecond), new Load("first-minute", PutLoads::firstMinute));
 
     /** Run in an empty folder of their own, because they leave much data. */
     static final List<Load> STRESS = List.of(

@@ -31,6 +31,26 @@ final class PutLoads {
         }
     }
 
+    /** Measures what a restart costs until the code is compiled. */
+    static void firstMinute(LoadRun run) throws InterruptedException {
+        run.restartUnasked();
+        run.add(Row.READY, run.secondsToStart());
+        run.add(Row.READY_CPU, run.usage().cpuSeconds());
+        run.add(Row.READY_MEMORY, run.usage().residentMegabytes());
+        try (Connections connections = run.connect(8)) {
+            run.add(Row.FIRST_PUTS_CPU, cpuSecondsOfPuts(run, connections, 50_000));
+            cpuSecondsOfPuts(run, connections, 200_000);
+            run.add(Row.LATER_PUTS_CPU, cpuSecondsOfPuts(run, connections, 50_000));
+        }
+    }
+
+    private static double cpuSecondsOfPuts(LoadRun run, Connections connections, int count)
+            throws InterruptedException {
+        double before = run.usage().cpuSeconds();
+        ClosedLoop.run(connections, puts(), 64, LoadLength.requests(count)).verified();
+        return run.usage().cpuSeconds() - before;
+    }
+
     static void warmUp(LoadRun run) throws InterruptedException {
         LoadLength length = LoadLength.seconds(run.scale().warmUpSeconds());
         Traffic gets = Traffic.of(
