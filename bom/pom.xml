@@ -12,6 +12,27 @@
 
   <name>Pharos BOM</name>
   <description>The versions of the Pharos libraries that an application uses.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
+  <url>${pharos.url}</url>
+  <scm>
+    <url>${pharos.url}</url>
+    <connection>scm:git:${pharos.url}.git</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>The Pharos authors</name>
+      <url>${pharos.url}</url>
+    </developer>
+  </developers>
+
+  <properties>
+    <pharos.url>https://example.org/pharos</pharos.url>
+  </properties>
 
   <!-- The modules for applications. Raft is not among them, because only the server uses it. -->
   <dependencyManagement>
@@ -54,4 +75,26 @@
       </dependency>
     </dependencies>
   </dependencyManagement>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

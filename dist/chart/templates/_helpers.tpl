@@ -1,0 +1,119 @@
+{{- define "pharos.name" -}}
+{{ .Values.nameOverride | default .Chart.Name }}
+{{- end }}
+
+{{/* A longer name leaves no room for the suffixes that Kubernetes adds. */}}
+{{- define "pharos.fullname" -}}
+{{- $name := include "pharos.name" . }}
+{{- $full := .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-%s" .Release.Name $name) (contains $name .Release.Name)) }}
+{{- if gt (len $full) 43 }}{{ fail (printf "the name %s has more than 43 characters: set fullnameOverride" $full) }}{{ end }}
+{{- $full }}
+{{- end }}
+
+{{- define "pharos.selectorLabels" -}}
+{{ toYaml (merge (dict "app.kubernetes.io/name" (include "pharos.name" .) "app.kubernetes.io/instance" .Release.Name) .Values.selectorLabels) }}
+{{- end }}
+
+{{- define "pharos.labels" -}}
+{{ include "pharos.selectorLabels" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* The domain of the members' host names. */}}
+{{- define "pharos.domain" -}}
+{{ include "pharos.fullname" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "pharos.clientScheme" -}}
+{{ if .Values.tls.clientSecret }}https{{ else }}http{{ end }}
+{{- end }}
+
+{{- define "pharos.peerScheme" -}}
+{{ if .Values.tls.peerSecret }}https{{ else }}http{{ end }}
+{{- end }}
+
+{{- define "pharos.clusterState" -}}
+{{ .Values.clusterState | default (ternary "new" "existing" .Release.IsInstall) }}
+{{- end }}
+
+{{- define "pharos.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion | toString) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext: {{ toJson .Values.containerSecurityContext }}
+{{- end }}
+
+{{/* Service links are off, because a service named pharos or etcd would set variables that look like options. */}}
+{{- define "pharos.pod" -}}
+enableServiceLinks: false
+automountServiceAccountToken: false
+securityContext: {{ toJson .Values.podSecurityContext }}
+imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+{{- end }}
+
+{{- define "pharos.rootPassword" -}}
+valueFrom:
+  secretKeyRef:
+    name: {{ .Values.auth.existingSecret }}
+    key: {{ .Values.auth.existingSecretPasswordKey }}
+{{- end }}
+
+{{/* The pod of a job that runs a script of the folder scripts with etcdctl. Takes the root context, and "script". */}}
+{{- define "pharos.jobPod" -}}
+{{- $script := .script }}
+{{- with .root -}}
+{{- $name := include "pharos.fullname" . }}
+{{- $endpoints := list }}
+{{- range $i := until (int .Values.replicaCount) }}
+{{- $endpoints = append $endpoints (printf "%s://%s-%d.%s:2379" (include "pharos.clientScheme" $.root) $name $i (include "pharos.domain" $.root)) }}
+{{- end -}}
+restartPolicy: Never
+{{ include "pharos.pod" . }}
+containers:
+  - name: {{ $script }}
+    {{- include "pharos.container" . | nindent 4 }}
+    command: [/bin/sh, -c, {{ .Files.Get (printf "scripts/%s" $script) | toJson }}]
+    resources:
+      requests: {cpu: 100m, memory: 256Mi}
+      limits: {memory: 512Mi}
+    env:
+      - {name: MEMBERS, value: {{ join "," $endpoints | quote }}}
+      - {name: MEMBER_COUNT, value: {{ .Values.replicaCount | quote }}}
+      - {name: MEMBER_PREFIX, value: {{ printf "%s-" $name | quote }}}
+      - {name: MEMBER_DOMAIN, value: {{ include "pharos.domain" . | quote }}}
+      {{- if eq $script "snapshot" }}
+      - {name: SNAPSHOT_FOLDER, value: /snapshots}
+      - {name: SNAPSHOT_COUNT, value: {{ .Values.snapshots.keep | quote }}}
+      {{- end }}
+      {{- if .Values.auth.existingSecret }}
+      - {name: ETCDCTL_USER, value: root}
+      - name: ETCDCTL_PASSWORD
+        {{- include "pharos.rootPassword" . | nindent 8 }}
+      {{- end }}
+      {{- if .Values.tls.clientSecret }}
+      - {name: ETCDCTL_CACERT, value: /etc/pharos/client/{{ .Values.tls.caFilename }}}
+      - {name: ETCDCTL_CERT, value: /etc/pharos/client/{{ .Values.tls.certFilename }}}
+      - {name: ETCDCTL_KEY, value: /etc/pharos/client/{{ .Values.tls.keyFilename }}}
+      {{- end }}
+    volumeMounts:
+      - {name: tmp, mountPath: /tmp}
+      {{- if .Values.tls.clientSecret }}
+      - {name: client-tls, mountPath: /etc/pharos/client, readOnly: true}
+      {{- end }}
+      {{- if eq $script "snapshot" }}
+      - {name: snapshots, mountPath: /snapshots}
+      {{- end }}
+volumes:
+  - {name: tmp, emptyDir: {}}
+  {{- if .Values.tls.clientSecret }}
+  - {name: client-tls, secret: {secretName: {{ .Values.tls.clientSecret }}}}
+  {{- end }}
+  {{- if eq $script "snapshot" }}
+  - name: snapshots
+    persistentVolumeClaim:
+      claimName: {{ .Values.snapshots.existingClaim | default (printf "%s-snapshots" $name) }}
+  {{- end }}
+{{- end }}
+{{- end }}

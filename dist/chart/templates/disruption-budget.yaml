@@ -1,0 +1,12 @@
+{{- /* With fewer than three members, no budget can keep the majority, and one would only block the drain of a node. */}}
+{{- if ge (int .Values.replicaCount) 3 }}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "pharos.fullname" . }}
+  labels: {{- include "pharos.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "pharos.selectorLabels" . | nindent 6 }}
+{{- end }}

@@ -1,0 +1,26 @@
+{{- $name := include "pharos.fullname" . -}}
+# For clients: only members that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels: {{- include "pharos.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "pharos.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+---
+# The stable names of the members, which must find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-headless
+  labels: {{- include "pharos.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "pharos.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+    - {name: peer, port: 2380, targetPort: peer}
+    - {name: metrics, port: 2381, targetPort: metrics}

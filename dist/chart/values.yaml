@@ -1,0 +1,100 @@
+# docs/kubernetes.md explains how to install, scale, back up and restore.
+
+# The number of members. Change it with "helm upgrade", not with "kubectl scale".
+replicaCount: 3
+
+image:
+  # Where you have pushed the image.
+  repository: pharos
+  # The chart's appVersion by default.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# "new" lets members without data found a cluster if no other member answers; "existing" never does. By default it is
+# "new" for "helm install" and "existing" for "helm upgrade". With Argo CD or "helm template", which always look like
+# an installation, set "existing" once the cluster runs.
+clusterState: ""
+clusterDomain: cluster.local
+
+nameOverride: ""
+fullnameOverride: ""
+# Further labels that select the pods. They can't change later.
+selectorLabels: {}
+
+persistence:
+  size: 8Gi
+  # The default class if empty. Choose fast disks: each write waits for one.
+  storageClass: ""
+  mountPath: /var/lib/pharos
+  # The data directory, inside the volume.
+  folder: data
+
+# The heap is 384 MiB unless you set PHAROS_HEAP in env. Allow about 500 MiB more than the heap.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# Any flag of the server as a variable. Null removes one.
+env:
+  PHAROS_AUTO_COMPACTION_RETENTION: 1h
+
+auth:
+  # The name of a secret with the password of the user root. If set, a job creates that user and enables authentication.
+  existingSecret: ""
+  existingSecretPasswordKey: password
+
+tls:
+  # The names of secrets with a certificate, its key and the CA. Each certificate must be valid for server and client
+  # use, and for *.NAME-headless.NAMESPACE.svc.cluster.local; that for clients also for the service NAME.
+  clientSecret: ""
+  peerSecret: ""
+  # Whether clients must present a certificate.
+  clientCertAuth: false
+  certFilename: tls.crt
+  keyFilename: tls.key
+  caFilename: ca.crt
+
+snapshots:
+  enabled: false
+  schedule: "0 * * * *"
+  # How many snapshots are kept.
+  keep: 24
+  # A claim of your own. Otherwise the chart creates one, which outlives the release.
+  existingClaim: ""
+  size: 20Gi
+  storageClass: ""
+
+# Founds the cluster from a snapshot. All pods must be able to mount the claim.
+restore:
+  claim: ""
+  file: ""
+
+# "soft" prefers different nodes for the members, "hard" requires them. Ignored if affinity is set.
+podAntiAffinity: soft
+affinity: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podAnnotations: {}
+podLabels: {}
+extraVolumes: []
+extraVolumeMounts: []
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 1001
+  runAsGroup: 1001
+  fsGroup: 1001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+containerSecurityContext:
+  readOnlyRootFilesystem: true
+  allowPrivilegeEscalation: false
+  capabilities:
+    drop: [ALL]

@@ -1,0 +1,14 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>chart</id>
+  <formats>
+    <format>tgz</format>
+  </formats>
+  <baseDirectory>pharos</baseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/chart</directory>
+      <outputDirectory />
+    </fileSet>
+  </fileSets>
+</assembly>

@@ -1,0 +1,154 @@
+package dev.pharos.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.pharos.testkit.etcd.EtcdProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs what the chart renders, in the order in which Helm and Kubernetes would. */
+@Timeout(600)
+class ChartTest {
+    private static final String SECURE =
+            "--set=auth.existingSecret=root,tls.clientSecret=tls,snapshots.enabled=true,snapshots.keep=1";
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void needsHelm() throws IOException, InterruptedException {
+        Packages.assumeSuccess("command -v helm", "helm is not installed");
+    }
+
+    @Test
+    void the_chart_is_valid_and_has_the_version_of_the_build() throws IOException, InterruptedException {
+        Packages.run("helm", "lint", "--strict", "chart");
+        Packages.run("helm", "lint", "--strict", "chart", "--values=chart/values-bitnami.yaml");
+        assertThat(Packages.run("helm", "template", "chart", "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
+                .contains("image: \"pharos:" + Packages.VERSION + "\"", "\"8000000000\"", "kind: PodDisruptionBudget");
+    }
+
+    private static String secureEtcdctl(PodRunner pods, int pod, String command)
+            throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of(
+                "--endpoints=https://" + pods.host(pod) + ":2379",
+                "--cacert=/etc/pharos/client/ca.crt",
+                "--user=root:" + PodRunner.PASSWORD));
+        arguments.addAll(List.of(command.split(" ", -1)));
+        return pods.etcdctl(arguments.toArray(String[]::new));
+    }
+
+    private static void createCertificate(PodRunner pods) throws IOException, InterruptedException {
+        String command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=member"
+                + " -addext 'subjectAltName=DNS:*.pharos-headless.test.svc.cluster.local' -keyout tls.key -out tls.crt"
+                + " && cp tls.crt ca.crt && chown 1001 *";
+        Packages.run(new ProcessBuilder("sh", "-c", command)
+                .directory(pods.volume("tls").toFile()));
+    }
+
+    @Test
+    void a_secure_cluster_grows_shrinks_and_is_restored() throws Exception {
+        Packages.assumeNamespaces();
+        try (PodRunner pods = new PodRunner(folder, "pharos")) {
+            createCertificate(pods);
+            pods.render(SECURE, "--set=replicaCount=1");
+            pods.start(0);
+            pods.awaitReady(0);
+            pods.runJob("-enable-auth");
+            secureEtcdctl(pods, 0, "put key kept");
+
+            pods.render(SECURE, "--is-upgrade");
+            pods.start(1);
+            pods.start(2);
+            pods.awaitReady(1);
+            pods.awaitReady(2);
+            assertThat(secureEtcdctl(pods, 2, "auth status")).contains("true");
+            assertThat(secureEtcdctl(pods, 2, "member list").lines())
+                    .hasSize(3)
+                    .allMatch(line -> line.endsWith("false"));
+
+            Path old = Files.createFile(pods.volume("pharos-snapshots").resolve("pharos-20000101T000000Z.db"));
+            pods.runJob("-snapshot");
+            assertThat(old).doesNotExist();
+
+            pods.render(SECURE, "--is-upgrade", "--set=replicaCount=1");
+            pods.runJob("-shrink");
+            pods.kill(1);
+            pods.kill(2);
+            secureEtcdctl(pods, 0, "put key overwritten");
+
+            pods.kill(0);
+            Files.move(pods.volume("data-0"), folder.resolve("lost"));
+            String snapshot = pods.volume("pharos-snapshots").toFile().list()[0];
+            pods.render(SECURE, "--set=replicaCount=1,restore.claim=pharos-snapshots,restore.file=" + snapshot);
+            pods.start(0);
+            pods.awaitReady(0);
+            pods.runJob("-enable-auth");
+            assertThat(secureEtcdctl(pods, 0, "get key --print-value-only")).isEqualTo("kept");
+        }
+    }
+
+    /** Starts etcd with the names, URLs and folder that Bitnami's chart gives it. */
+    private static void startEtcd(PodRunner pods, int pod) throws IOException {
+        String cluster = IntStream.range(0, 3)
+                .mapToObj(each -> "etcd-" + each + "=http://" + pods.host(each) + ":2380")
+                .collect(Collectors.joining(","));
+        pods.adopt(
+                pod,
+                new ProcessBuilder(
+                        "unshare",
+                        "--mount",
+                        "--pid",
+                        "--kill-child",
+                        "sh",
+                        "-c",
+                        "mount --bind $0 /etc/hosts && exec \"$@\"",
+                        pods.hosts().toString(),
+                        EtcdProcess.program().toString(),
+                        "--name=etcd-" + pod,
+                        "--data-dir=" + pods.volume("data-" + pod).resolve("data"),
+                        "--listen-client-urls=http://" + pods.address(pod) + ":2379",
+                        "--listen-peer-urls=http://" + pods.address(pod) + ":2380",
+                        "--advertise-client-urls=http://" + pods.host(pod)
+                                + ":2379,http://etcd.test.svc.cluster.local:2379",
+                        "--initial-advertise-peer-urls=http://" + pods.host(pod) + ":2380",
+                        "--initial-cluster=" + cluster));
+    }
+
+    @Test
+    void a_rolling_update_replaces_the_etcd_members_of_a_bitnami_release() throws Exception {
+        Packages.assumeNamespaces();
+        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        try (PodRunner pods = new PodRunner(folder, "etcd")) {
+            for (int pod = 0; pod < 3; pod++) {
+                startEtcd(pods, pod);
+            }
+            String first = "--endpoints=" + pods.host(0) + ":2379";
+            pods.etcdctl(first, "--command-timeout=2m", "--dial-timeout=2m", "put", "from-etcd", "x");
+            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml");
+
+            for (int pod = 2; pod >= 0; pod--) {
+                pods.kill(pod);
+                pods.start(pod);
+                pods.awaitReady(pod);
+                pods.etcdctl(first, "--command-timeout=2m", "put", "from-" + pod, "x");
+            }
+
+            assertThat(pods.etcdctl(first, "get", "--prefix", "from", "--keys-only")
+                            .split("\n+", -1))
+                    .containsExactly("from-0", "from-1", "from-2", "from-etcd");
+            assertThat(pods.etcdctl(first, "member", "list").lines()).hasSize(3);
+            assertThat(pods.volume("data-0").resolve("data/member/snap/db")).exists();
+        }
+    }
+}
