@@ -216,9 +216,13 @@ public final class KvServer implements AutoCloseable {
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
+        startPromotion(sources);
+    }
+
+    private void startPromotion(BootstrapSources sources) {
         resources.register(AutoJoin.startPromotion(
                 options,
-                log,
+                sources,
                 member.memberId(),
                 () -> member.applied().cluster().state())::run);
     }

@@ -2,24 +2,31 @@ package dev.pharos.server;
 
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 @Timeout(180)
 class AutoJoinTest {
     private static final String AUTO_JOIN = "--auto-join";
@@ -58,7 +65,6 @@ class AutoJoinTest {
     }
 
     @Test
-    @Tag("long")
     void members_join_at_once_and_one_without_its_data_returns_under_a_new_id() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("first"), AUTO_JOIN);
                 LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
@@ -74,7 +80,21 @@ class AutoJoinTest {
             }
             awaitVoters(client, 3);
 
+            // A mistake in the peer URL must not evict the member that runs there.
             long formerId = third.server().memberId();
+            LocalServer mistaken = cluster.newMember(home.resolve("mistaken"));
+            Future<?> waiting = starts.submit(() -> {
+                mistaken.start(
+                        AUTO_JOIN,
+                        "--initial-advertise-peer-urls=" + third.peerUrl(),
+                        "--initial-cluster=" + entry(second) + ","
+                                + mistaken.address().name() + "=" + third.peerUrl());
+                return null;
+            });
+            assertThatThrownBy(() -> waiting.get(8, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+            waiting.cancel(true);
+            assertThat(third.failure()).isEmpty();
+
             third.stop();
             Files.move(third.dataDir(), home.resolve("lost"));
             startJoining(third, second, "existing").get();
@@ -94,10 +114,24 @@ class AutoJoinTest {
     }
 
     @Test
-    void founders_found_a_cluster_as_without_the_flag() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(home, 3, AUTO_JOIN);
-                LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
-            awaitVoters(client, 3);
+    void a_founder_without_its_data_waits_while_the_others_are_silent() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("cluster"), 2, AUTO_JOIN)) {
+            cluster.members().forEach(LocalServer::stop);
+            LocalServer wiped = cluster.member(0);
+            Files.move(wiped.dataDir(), home.resolve("lost"));
+
+            try (ServerSocket silent = new ServerSocket(
+                    URI.create(cluster.member(1).peerUrl()).getPort(), 5, InetAddress.getLoopbackAddress())) {
+                Future<?> start = startJoining(wiped, cluster.member(1), "existing");
+                silent.setSoTimeout((int) Await.TIMEOUT.toMillis());
+                for (int questions = 0; questions < 5; questions++) {
+                    silent.accept().close();
+                }
+                assertThat(start).isNotDone();
+                assertThat(wiped.dataDir().resolve("member/wal")).isDirectoryNotContaining("glob:**.wal");
+                starts.shutdownNow();
+                assertThat(starts.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+            }
         }
     }
 }

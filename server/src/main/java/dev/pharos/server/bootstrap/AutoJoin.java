@@ -7,6 +7,7 @@ import dev.pharos.server.bootstrap.discovery.EndpointConnection;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.peer.client.PeerClient;
 import dev.pharos.server.peer.client.RemoteCluster;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
@@ -16,6 +17,7 @@ import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Collection;
@@ -45,13 +47,15 @@ public final class AutoJoin {
 
     private final ServerOptions options;
     private final ServerLog log;
+    private final PeerClient peers;
     private final Set<String> peerUrls;
     private int attempts;
     private String obstacle = "";
 
-    AutoJoin(ServerOptions options, ServerLog log) {
+    AutoJoin(ServerOptions options, BootstrapSources sources) {
         this.options = options;
-        this.log = log;
+        this.log = sources.log();
+        this.peers = sources.peerClient();
         this.peerUrls = options.member().urls().advertisePeer().stream()
                 .map(Object::toString)
                 .collect(Collectors.toSet());
@@ -66,10 +70,14 @@ public final class AutoJoin {
             Optional<RemoteCluster> remote = join.fetchRemoteCluster();
             if (founder.isPresent()
                     && remote.map(view -> awaitsFounder(view, founder.get())).orElse(!isRunning)) {
+                log.info("auto-join: founding the cluster, because --initial-cluster-state is new and no"
+                                + " running cluster answers")
+                        .write();
                 return founder.get();
             }
             if (remote.isEmpty()) {
-                report("no other member of --initial-cluster answers");
+                report("no other member answers at its peer URL; the initial cluster is "
+                        + options.bootstrap().initialCluster());
             } else {
                 isRunning = true;
                 Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
@@ -104,6 +112,12 @@ public final class AutoJoin {
                 .filter(member -> Set.copyOf(member.getPeerURLsList()).equals(peerUrls))
                 .findFirst();
         if (self.isEmpty()) {
+            if (list.getMembersList().stream()
+                    .anyMatch(member -> member.getName().equals(options.member().name()))) {
+                throw new ServerStartException(
+                        "the cluster has a member " + options.member().name()
+                                + " with other peer URLs: choose another --name, or remove that member");
+            }
             MemberAddRequest add = MemberAddRequest.newBuilder()
                     .addAllPeerURLs(peerUrls)
                     .setIsLearner(true)
@@ -118,6 +132,10 @@ public final class AutoJoin {
         if (self.get().getClientURLsList().isEmpty()) {
             return Optional.of(id);
         }
+        if (isServedAtPeerUrls()) {
+            report("another member runs at " + peerUrls + ": correct --initial-advertise-peer-urls, or stop it");
+            return Optional.empty();
+        }
         call(
                 voter,
                 cluster -> cluster.memberRemove(
@@ -128,17 +146,24 @@ public final class AutoJoin {
         return Optional.empty();
     }
 
+    /** Whether a member answers at this member's advertised peer URLs. */
+    private boolean isServedAtPeerUrls() {
+        return peers.members(List.copyOf(peerUrls))
+                .handle((cluster, failure) -> failure == null)
+                .join();
+    }
+
     /**
      * Starts to ask for this member's promotion, if it is a learner with {@code --auto-join}.
      *
      * @return stops asking
      */
     public static Runnable startPromotion(
-            ServerOptions options, ServerLog log, long self, Supplier<ClusterState> cluster) {
+            ServerOptions options, BootstrapSources sources, long self, Supplier<ClusterState> cluster) {
         if (!options.bootstrap().autoJoin() || !isLearner(self, cluster.get())) {
             return () -> {};
         }
-        Thread thread = new Thread(() -> new AutoJoin(options, log).promote(self, cluster), "auto-join");
+        Thread thread = new Thread(() -> new AutoJoin(options, sources).promote(self, cluster), "auto-join");
         thread.setDaemon(true);
         thread.start();
         return thread::interrupt;
@@ -149,23 +174,31 @@ public final class AutoJoin {
     }
 
     private void promote(long self, Supplier<ClusterState> state) {
+        try {
+            while (isLearner(self, state.get())) {
+                askForPromotion(self, state.get());
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void askForPromotion(long self, ClusterState state) {
+        // A learner catches up over connections that it opens itself, even if nobody can reach it.
+        if (!isServedAtPeerUrls()) {
+            report("this member can't be reached at its advertised peer URLs " + peerUrls + ", so it stays a learner");
+            return;
+        }
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(self).build();
         try {
-            while (isLearner(self, state.get())) {
-                callVoter(
-                                state.get().members().values(),
-                                voter -> call(voter, cluster -> cluster.memberPromote(request)))
-                        .ifPresent(promoted ->
-                                log.info("auto-join: this member now votes").write());
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            }
+            callVoter(state.members().values(), voter -> call(voter, cluster -> cluster.memberPromote(request)))
+                    .ifPresent(promoted ->
+                            log.info("auto-join: this member now votes").write());
         } catch (ClusterDiscoveryException refused) {
-            log.error("auto-join: this member stays a learner until you run `etcdctl member promote`")
-                    .with("error", String.valueOf(refused.getMessage()))
-                    .write();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
+            // Authentication may just have been enabled, or the password may be corrected in the cluster.
+            report(String.valueOf(refused.getMessage()));
         }
     }
 
@@ -186,12 +219,19 @@ public final class AutoJoin {
                 new EndpointConnection(endpoint, options.bootstrap().discovery())) {
             return Optional.of(requests.apply(voter));
         } catch (StatusRuntimeException failure) {
-            report(failure.getMessage()
-                    + (failure.getCause() == null
-                            ? ""
-                            : ": " + endpoint + ": " + failure.getCause().getMessage()));
+            report(describe(failure, endpoint));
             return Optional.empty();
         }
+    }
+
+    private static String describe(StatusRuntimeException failure, String endpoint) {
+        if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no answer in time: the cluster may have no majority";
+        }
+        Throwable cause = failure.getCause();
+        return cause == null
+                ? String.valueOf(failure.getMessage())
+                : "cannot reach " + endpoint + ": " + cause.getMessage();
     }
 
     private static <T> T call(EndpointConnection voter, Function<ClusterBlockingStub, T> request) {

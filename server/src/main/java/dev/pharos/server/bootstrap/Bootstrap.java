@@ -95,7 +95,7 @@ public record Bootstrap(LogIdentity identity, List<MembershipChange> founders, L
         if (options.bootstrap().autoJoin()) {
             Optional<Bootstrap> founder =
                     isNew ? Optional.of(createFounder(cluster, name, initialMembers.token())) : Optional.empty();
-            return new AutoJoin(options, sources.log()).enter(join, founder);
+            return new AutoJoin(options, sources).enter(join, founder);
         }
         return isNew ? foundCluster(initialMembers, name, join) : join.run();
     }
