@@ -208,7 +208,7 @@ class CoordinationTest extends ApplicationFixture {
             stopping.start();
             await().until(() -> !stopping.isAlive()
                     || Stream.of(stopping.getStackTrace())
-                            .anyMatch(frame -> frame.getMethodName().equals("awaitEnd")
+                            .anyMatch(frame -> frame.getMethodName().equals("close")
                                     && frame.getClassName().endsWith("RunningWork")));
             assertThat(client.kv()
                             .get(Get.prefix(isLocked ? "locks/" : "leaders/"))

@@ -98,9 +98,11 @@ public final class Leaderships implements SmartLifecycle {
     Object runIfLeader(String name, GuardedMethod.Body method) throws Throwable {
         // Otherwise, no instance would run a method that is called right at the start.
         Optional.ofNullable(firstResults.get(name)).ifPresent(CompletableFuture::join);
-        methods.begin();
+        if (!methods.tryBegin()) {
+            return null;
+        }
         try {
-            return isRunning && held(name).isPresent() ? method.run() : null;
+            return held(name).isPresent() ? method.run() : null;
         } finally {
             methods.end();
         }
@@ -117,15 +119,18 @@ public final class Leaderships implements SmartLifecycle {
     public synchronized void start() {
         if (!isRunning) {
             isRunning = true;
+            methods.open();
             names.forEach(this::campaign);
         }
     }
 
     @Override
-    public synchronized void stop() {
-        isRunning = false;
+    public void stop() {
+        synchronized (this) {
+            isRunning = false;
+        }
         // Otherwise the leaderships end with the session, as late as possible.
-        if (methods.awaitEnd("a leadership")) {
+        if (methods.close("a leadership")) {
             latches.values().forEach(LeaderLatch::close);
             latches.clear();
         }

@@ -3,6 +3,7 @@ package dev.pharos.spring.coordination;
 import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.lock.LockLostException;
+import dev.pharos.recipes.lock.LockNotAcquiredException;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.Map;
@@ -61,10 +62,11 @@ public final class NamedLocks implements AutoCloseable {
         }
         Optional<LockHandle> handle =
                 DistributedLock.of(session, PREFIX + escape(name)).tryAcquire(timeout);
-        handle.ifPresent(acquired -> {
-            holders.begin();
-            holds.put(owner, new Hold(acquired, 1));
-        });
+        if (handle.isPresent() && !holders.tryBegin()) {
+            handle.get().close();
+            throw new LockNotAcquiredException(name + " was not acquired, because the application stops");
+        }
+        handle.ifPresent(acquired -> holds.put(owner, new Hold(acquired, 1)));
         return handle.isPresent();
     }
 
@@ -116,6 +118,6 @@ public final class NamedLocks implements AutoCloseable {
     /** Waits up to 30 seconds for the holders, because the session closes next and releases their locks. */
     @Override
     public void close() {
-        holders.awaitEnd("a lock");
+        holders.close("a lock");
     }
 }

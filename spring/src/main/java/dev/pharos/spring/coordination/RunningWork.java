@@ -12,9 +12,16 @@ final class RunningWork {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private int count;
+    private boolean isClosed;
 
-    synchronized void begin() {
-        count++;
+    /** Returns false, and counts nothing, after {@link #close}. */
+    synchronized boolean tryBegin() {
+        count += isClosed ? 0 : 1;
+        return !isClosed;
+    }
+
+    synchronized void open() {
+        isClosed = false;
     }
 
     synchronized void end() {
@@ -22,8 +29,9 @@ final class RunningWork {
         notifyAll();
     }
 
-    /** Waits until no work runs. Returns false, and warns, if some still runs after the timeout. */
-    synchronized boolean awaitEnd(String protection) {
+    /** Refuses new work, and waits for the rest. Returns false, and warns, if some still runs after the timeout. */
+    synchronized boolean close(String protection) {
+        isClosed = true;
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         try {
             while (count > 0 && deadline - System.nanoTime() > 0) {
