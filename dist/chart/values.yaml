@@ -11,11 +11,21 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# "new" lets members without data found a cluster if no other member answers; "existing" never does. By default it is
-# "new" for "helm install" and "existing" for "helm upgrade". With Argo CD or "helm template", which always look like
-# an installation, set "existing" once the cluster runs.
+# Whether an installation founds a cluster ("new") or only continues one ("existing"). By default, it founds one unless
+# the members' volumes exist. With Argo CD, for which each sync is an installation, set "existing" once the cluster runs.
 clusterState: ""
 clusterDomain: cluster.local
+
+# When a job removes the members beyond replicaCount before an upgrade. With "auto", it does if the StatefulSet has more
+# pods, or if Helm can't look that up. Use "always" after "kubectl scale", and "never" while the cluster has no majority.
+shrinkJob: auto
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+# The pods need no rights in Kubernetes.
+serviceAccountName: default
 
 nameOverride: ""
 fullnameOverride: ""
@@ -38,7 +48,7 @@ resources:
   limits:
     memory: 1Gi
 
-# Any flag of the server as a variable. Null removes one.
+# Any flag of the server as a variable. Null removes one. PHAROS_ overrides ETCD_ with the same name.
 env:
   PHAROS_AUTO_COMPACTION_RETENTION: 1h
 
@@ -48,8 +58,7 @@ auth:
   existingSecretPasswordKey: password
 
 tls:
-  # The names of secrets with a certificate, its key and the CA. Each certificate must be valid for server and client
-  # use, and for *.NAME-headless.NAMESPACE.svc.cluster.local; that for clients also for the service NAME.
+  # The names of secrets with a certificate, its key and the CA. docs/kubernetes.md lists the names that they need.
   clientSecret: ""
   peerSecret: ""
   # Whether clients must present a certificate.

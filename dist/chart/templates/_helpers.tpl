@@ -33,8 +33,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ if .Values.tls.peerSecret }}https{{ else }}http{{ end }}
 {{- end }}
 
-{{- define "pharos.clusterState" -}}
-{{ .Values.clusterState | default (ternary "new" "existing" .Release.IsInstall) }}
+{{/* A script of the folder scripts, as a container's command. Kubernetes would expand $(NAME) and $$ in it. */}}
+{{- define "pharos.script" -}}
+[/bin/sh, -c, {{ .root.Files.Get (printf "scripts/%s" .script) | replace "$" "$$" | toJson }}]
 {{- end }}
 
 {{- define "pharos.container" -}}
@@ -46,6 +47,8 @@ securityContext: {{ toJson .Values.containerSecurityContext }}
 {{/* Service links are off, because a service named pharos or etcd would set variables that look like options. */}}
 {{- define "pharos.pod" -}}
 enableServiceLinks: false
+{{- /* If this were left out, an upgrade would keep the account of the previous chart, and delete it. */}}
+serviceAccountName: {{ .Values.serviceAccountName }}
 automountServiceAccountToken: false
 securityContext: {{ toJson .Values.podSecurityContext }}
 imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
@@ -74,7 +77,7 @@ restartPolicy: Never
 containers:
   - name: {{ $script }}
     {{- include "pharos.container" . | nindent 4 }}
-    command: [/bin/sh, -c, {{ .Files.Get (printf "scripts/%s" $script) | toJson }}]
+    command: {{ include "pharos.script" $ }}
     resources:
       requests: {cpu: 100m, memory: 256Mi}
       limits: {memory: 512Mi}

@@ -1,7 +1,9 @@
 {{- $name := include "pharos.fullname" . }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- /* Only if it may be needed: the job needs a majority, and must not block an upgrade that is to repair the cluster. */}}
-{{- if and (eq (include "pharos.clusterState" .) "existing") (or (not $running) (gt (int $running.spec.replicas) (int .Values.replicaCount))) }}
+{{- $mayShrink := or (not $running) (gt (int $running.spec.replicas) (int .Values.replicaCount)) }}
+{{- $isUpgrade := or .Release.IsUpgrade (eq .Values.clusterState "existing") }}
+{{- if or (eq .Values.shrinkJob "always") (and (eq .Values.shrinkJob "auto") $isUpgrade $mayShrink) }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -5,7 +5,9 @@ kind: Service
 metadata:
   name: {{ $name }}
   labels: {{- include "pharos.labels" . | nindent 4 }}
+  annotations: {{ toJson .Values.service.annotations }}
 spec:
+  type: {{ .Values.service.type }}
   selector: {{- include "pharos.selectorLabels" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}

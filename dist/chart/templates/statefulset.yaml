@@ -6,6 +6,9 @@
 envFrom:
   - configMapRef:
       name: {{ include "pharos.fullname" . }}-members
+  - configMapRef:
+      name: {{ include "pharos.fullname" . }}-founding
+      optional: true
 env:
   - {name: PHAROS_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: PHAROS_DATA_DIR, value: "{{ .Values.persistence.mountPath }}/{{ .Values.persistence.folder }}"}
@@ -45,6 +48,8 @@ env:
   {{- end }}
 {{- end }}
 
+{{- if and .Values.tls.clientCertAuth (not .Values.tls.clientSecret) }}{{ fail "tls.clientCertAuth needs tls.clientSecret" }}{{ end }}
+{{- if and .Release.IsInstall .Values.restore.file (not .Values.restore.claim) }}{{ fail "restore.file needs restore.claim" }}{{ end }}
 {{- $name := include "pharos.fullname" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -56,8 +61,6 @@ spec:
   serviceName: {{ $name }}-headless
   # No member is ready before a majority runs.
   podManagementPolicy: Parallel
-  # Lets the others reconnect before a rolling update stops the next member.
-  minReadySeconds: 10
   selector:
     matchLabels: {{- include "pharos.selectorLabels" . | nindent 6 }}
   template:
@@ -87,7 +90,7 @@ spec:
       initContainers:
         - name: restore
           {{- include "pharos.container" . | nindent 10 }}
-          command: [/bin/sh, -c, {{ .Files.Get "scripts/restore" | toJson }}]
+          command: {{ include "pharos.script" (dict "root" . "script" "restore") }}
           resources: {{ toJson .Values.resources }}
           {{- include "pharos.memberEnv" . | nindent 10 }}
             - {name: SNAPSHOT, value: "/snapshots/{{ required "restore.claim needs restore.file" .Values.restore.file }}"}
@@ -116,7 +119,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+          # The delay lets the members reconnect before a rolling update stops the next one.
           readinessProbe:
+            initialDelaySeconds: 10
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 5
             timeoutSeconds: 5

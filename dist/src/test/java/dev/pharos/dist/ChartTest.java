@@ -36,6 +36,9 @@ class ChartTest {
         Packages.run("helm", "lint", "--strict", "chart", "--values=chart/values-bitnami.yaml");
         assertThat(Packages.run("helm", "template", "chart", "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
                 .contains("image: \"pharos:" + Packages.VERSION + "\"", "\"8000000000\"", "kind: PodDisruptionBudget");
+        assertThat(Packages.run("helm", "template", "chart", "--no-hooks"))
+                .as("what stays after the installation")
+                .doesNotContain("STATE: new");
     }
 
     private static String secureEtcdctl(PodRunner pods, int pod, String command)
@@ -63,7 +66,7 @@ class ChartTest {
             createCertificate(pods);
             pods.render(SECURE, "--set=replicaCount=1");
             pods.start(0);
-            pods.awaitReady(0);
+            pods.runJob("-await-cluster");
             pods.runJob("-enable-auth");
             secureEtcdctl(pods, 0, "put key kept");
 
@@ -98,7 +101,7 @@ class ChartTest {
         }
     }
 
-    /** Starts etcd with the names, URLs and folder that Bitnami's chart gives it. */
+    /** Starts etcd with the names, URLs, folder and tokens that Bitnami's chart gives it. */
     private static void startEtcd(PodRunner pods, int pod) throws IOException {
         String cluster = IntStream.range(0, 3)
                 .mapToObj(each -> "etcd-" + each + "=http://" + pods.host(each) + ":2380")
@@ -122,6 +125,8 @@ class ChartTest {
                         "--advertise-client-urls=http://" + pods.host(pod)
                                 + ":2379,http://etcd.test.svc.cluster.local:2379",
                         "--initial-advertise-peer-urls=http://" + pods.host(pod) + ":2380",
+                        "--auth-token=jwt,sign-method=RS256,priv-key="
+                                + pods.volume("jwt").resolve("key.pem"),
                         "--initial-cluster=" + cluster));
     }
 
@@ -130,24 +135,33 @@ class ChartTest {
         Packages.assumeNamespaces();
         assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
         try (PodRunner pods = new PodRunner(folder, "etcd")) {
+            Packages.run(
+                    "openssl",
+                    "genrsa",
+                    "-traditional",
+                    "-out",
+                    pods.volume("jwt").resolve("key.pem").toString());
             for (int pod = 0; pod < 3; pod++) {
                 startEtcd(pods, pod);
             }
             String first = "--endpoints=" + pods.host(0) + ":2379";
             pods.etcdctl(first, "--command-timeout=2m", "--dial-timeout=2m", "put", "from-etcd", "x");
-            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml");
+            pods.etcdctl(first, "user", "add", "root:" + PodRunner.PASSWORD);
+            pods.etcdctl(first, "auth", "enable");
+            String root = "--user=root:" + PodRunner.PASSWORD;
+            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml", "--set=auth.existingSecret=root");
 
             for (int pod = 2; pod >= 0; pod--) {
                 pods.kill(pod);
                 pods.start(pod);
                 pods.awaitReady(pod);
-                pods.etcdctl(first, "--command-timeout=2m", "put", "from-" + pod, "x");
+                pods.etcdctl(first, root, "--command-timeout=2m", "put", "from-" + pod, "x");
             }
 
-            assertThat(pods.etcdctl(first, "get", "--prefix", "from", "--keys-only")
+            assertThat(pods.etcdctl(first, root, "get", "--prefix", "from", "--keys-only")
                             .split("\n+", -1))
                     .containsExactly("from-0", "from-1", "from-2", "from-etcd");
-            assertThat(pods.etcdctl(first, "member", "list").lines()).hasSize(3);
+            assertThat(pods.etcdctl(first, root, "member", "list").lines()).hasSize(3);
             assertThat(pods.volume("data-0").resolve("data/member/snap/db")).exists();
         }
     }

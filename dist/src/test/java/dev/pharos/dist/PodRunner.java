@@ -157,9 +157,14 @@ final class PodRunner implements AutoCloseable {
 
     private Map<String, String> environment(Object container, int pod) {
         Map<String, String> variables = new HashMap<>(Map.of("PHAROS_JAVA_OPTS", "-XX:TieredStopAtLevel=1"));
-        if (at(container, "envFrom") != null) {
-            ((Map<?, ?>) at(manifest("ConfigMap", "-members"), "data"))
-                    .forEach((key, value) -> variables.put((String) key, (String) value));
+        for (Object source : listAt(container, "envFrom")) {
+            Object map = at(source, "configMapRef", "name");
+            manifests.stream()
+                    .filter(each -> "ConfigMap".equals(at(each, "kind"))
+                            && map.equals(at(each, "metadata", "name"))
+                            && at(each, "data") != null)
+                    .forEach(each -> ((Map<?, ?>) at(each, "data"))
+                            .forEach((key, value) -> variables.put((String) key, (String) value)));
         }
         for (Object variable : listAt(container, "env")) {
             String value = at(variable, "valueFrom", "secretKeyRef") != null
@@ -183,7 +188,7 @@ final class PodRunner implements AutoCloseable {
                 folder.resolve("root").toString()));
         line.addAll(mounts);
         line.add("--");
-        command.forEach(word -> line.add((String) word));
+        command.forEach(word -> line.add(((String) word).replace("$$", "$")));
         ProcessBuilder builder = new ProcessBuilder(line);
         builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment().put("IMAGE_PATH", searchPath);
