@@ -23,7 +23,9 @@ final class ReadmeTest {
     private static final String MAIN = "void main(";
 
     private static List<String> codeBlocks() throws IOException {
-        return JAVA.matcher(Files.readString(Path.of("..", "README.md")))
+        // SpringSamplesTest compares that section with the Spring Boot samples.
+        String readme = Files.readString(Path.of("..", "README.md")).replaceFirst("(?s)## Spring Boot\n.*?\n## ", "");
+        return JAVA.matcher(readme)
                 .results()
                 .map(codeBlock -> codeBlock.group(1))
                 .toList();
