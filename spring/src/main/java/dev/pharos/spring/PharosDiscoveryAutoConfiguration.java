@@ -8,10 +8,10 @@ import dev.pharos.spring.discovery.LookupProperties;
 import dev.pharos.spring.discovery.PharosDiscoveryClient;
 import dev.pharos.spring.discovery.PharosReactiveDiscoveryClient;
 import dev.pharos.spring.discovery.WeightedLoadBalancerConfiguration;
-import dev.pharos.spring.registration.ApplicationInstance;
 import dev.pharos.spring.registration.PharosAutoRegistration;
 import dev.pharos.spring.registration.PharosRegistration;
 import dev.pharos.spring.registration.PharosServiceRegistry;
+import dev.pharos.spring.registration.RegistrationFactory;
 import dev.pharos.spring.registration.RegistrationProperties;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ public final class PharosDiscoveryAutoConfiguration {
         @ConditionalOnMissingBean
         PharosRegistration pharosRegistration(
                 ApplicationContext context, DiscoveryClient discovery, InetUtils network) {
-            return new ApplicationInstance(
+            return new RegistrationFactory(
                             context.getEnvironment(),
                             context.getBean(RegistrationProperties.class),
                             context.getBean(RegistrationProperties.Address.class),

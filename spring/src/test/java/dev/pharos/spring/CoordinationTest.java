@@ -209,7 +209,7 @@ class CoordinationTest extends ApplicationFixture {
             await().until(() -> !stopping.isAlive()
                     || Stream.of(stopping.getStackTrace())
                             .anyMatch(frame -> frame.getMethodName().equals("close")
-                                    && frame.getClassName().endsWith("RunningWork")));
+                                    && frame.getClassName().endsWith("InFlightCounter")));
             assertThat(client.kv()
                             .get(Get.prefix(isLocked ? "locks/" : "leaders/"))
                             .keyValues())

@@ -3,6 +3,7 @@ package dev.pharos.spring.config;
 import dev.pharos.spring.connection.PharosStartupException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -72,9 +73,9 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
         try {
             if (hasFailed || cache.hasChanges()) {
                 hasFailed = true;
-                LOG.info(LogMessage.format(
-                        "Refreshed the configuration from Pharos. Changed: %s", new TreeSet<>(refresher.refresh())));
+                Set<String> changed = new TreeSet<>(refresher.refresh());
                 hasFailed = false;
+                LOG.info("Refreshed the configuration from Pharos. Changed: " + changed);
             }
         } catch (PharosStartupException malformed) {
             LOG.error(LogMessage.format(

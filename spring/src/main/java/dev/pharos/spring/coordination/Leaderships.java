@@ -38,7 +38,7 @@ public final class Leaderships implements SmartLifecycle {
     private final Set<String> names = new HashSet<>();
     private final Map<String, LeaderLatch> latches = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> firstResults = new ConcurrentHashMap<>();
-    private final RunningWork methods = new RunningWork();
+    private final InFlightCounter methods = new InFlightCounter();
     private volatile boolean isRunning;
 
     public Leaderships(Session session) {

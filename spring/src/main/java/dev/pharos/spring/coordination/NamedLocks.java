@@ -21,7 +21,7 @@ public final class NamedLocks implements AutoCloseable {
 
     private final Session session;
     private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
-    private final RunningWork holders = new RunningWork();
+    private final InFlightCounter holders = new InFlightCounter();
 
     private record Owner(Thread thread, String name) {
         static Owner current(String name) {

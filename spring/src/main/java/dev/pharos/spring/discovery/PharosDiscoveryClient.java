@@ -73,12 +73,11 @@ public final class PharosDiscoveryClient
         }
 
         CompletableFuture<List<ServiceInstance>> instances() {
+            // Read first, so that an empty list is not from before the registry answered.
+            boolean isReady = ready.isDone();
             List<ServiceInstance> known = available();
-            if (!known.isEmpty()) {
+            if (isReady || !known.isEmpty()) {
                 return CompletableFuture.completedFuture(known);
-            }
-            if (ready.isDone()) {
-                return CompletableFuture.completedFuture(available());
             }
             return awaitRegistry().thenApply(answered -> available());
         }

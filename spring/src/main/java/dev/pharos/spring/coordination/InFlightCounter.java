@@ -8,7 +8,7 @@ import org.apache.commons.logging.LogFactory;
  * Counts work that a lock or a leadership protects, so that a stopping application doesn't pass these on too early.
  * Spring's schedulers don't always wait for their jobs. Thread-safe.
  */
-final class RunningWork {
+final class InFlightCounter {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private int count;
@@ -16,8 +16,11 @@ final class RunningWork {
 
     /** Returns false, and counts nothing, after {@link #close}. */
     synchronized boolean tryBegin() {
-        count += isClosed ? 0 : 1;
-        return !isClosed;
+        if (isClosed) {
+            return false;
+        }
+        count++;
+        return true;
     }
 
     synchronized void open() {
@@ -41,7 +44,7 @@ final class RunningWork {
             Thread.currentThread().interrupt();
         }
         if (count > 0) {
-            LogFactory.getLog(RunningWork.class)
+            LogFactory.getLog(InFlightCounter.class)
                     .warn("The application stops while work under " + protection
                             + " still runs. Another instance may begin before it has ended.");
         }

@@ -17,14 +17,14 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /** Describes the application as an instance, from its properties and its running web servers. */
-public final class ApplicationInstance {
+public final class RegistrationFactory {
     private final Environment environment;
     private final RegistrationProperties registration;
     private final RegistrationProperties.Address address;
     private final RegistrationProperties.Attributes attributes;
     private final RegistrationProperties.Check check;
 
-    public ApplicationInstance(
+    public RegistrationFactory(
             Environment environment,
             RegistrationProperties registration,
             RegistrationProperties.Address address,
@@ -53,13 +53,13 @@ public final class ApplicationInstance {
         if (Boolean.FALSE.equals(address.preferIpAddress())) {
             return network.findFirstNonLoopbackHostInfo().getHostname();
         }
-        Binder binder = Binder.get(environment);
-        InetAddress listening = binder.bind("server.address", InetAddress.class).orElse(null);
+        InetAddress listening = Binder.get(environment)
+                .bind("server.address", InetAddress.class)
+                .orElse(null);
         if (listening != null && !listening.isAnyLocalAddress()) {
             return listening.getHostAddress();
         }
-        return binder.bind("spring.cloud.inetutils", Bindable.mapOf(String.class, Object.class))
-                        .isBound()
+        return hasProperties("spring.cloud.inetutils")
                 ? network.findFirstNonLoopbackHostInfo().getIpAddress()
                 : discovery.advertisedAddress().host();
     }
@@ -118,11 +118,15 @@ public final class ApplicationInstance {
 
     /** Empty if no property has this prefix. As in Spring Boot, any property enables TLS unless it is disabled. */
     private Optional<Boolean> usesTls(String prefix) {
-        return Binder.get(environment)
-                        .bind(prefix, Bindable.mapOf(String.class, Object.class))
-                        .isBound()
+        return hasProperties(prefix)
                 ? Optional.of(environment.getProperty(prefix + ".enabled", Boolean.class, true))
                 : Optional.empty();
+    }
+
+    private boolean hasProperties(String prefix) {
+        return Binder.get(environment)
+                .bind(prefix, Bindable.mapOf(String.class, Object.class))
+                .isBound();
     }
 
     private HealthCheck healthCheck(String url) {
