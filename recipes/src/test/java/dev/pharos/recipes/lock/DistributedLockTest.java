@@ -16,7 +16,6 @@ import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -157,11 +156,22 @@ final class DistributedLockTest {
         lock.tryAcquire().orElseThrow().close();
         Eventually.await(() -> client.leases().find(lease).isEmpty());
         sessionless.tryAcquire().orElseThrow().close();
-        LockHandle first = lock.acquireAsync().join();
-        List<Long> before = client.leases().list();
-        assertThat(sessionless.tryAcquire(SHORT)).isEmpty();
-        Eventually.await(() -> client.leases().list().equals(before));
-        first.close();
+    }
+
+    @Test
+    void a_lock_without_a_session_revokes_its_lease_when_the_caller_gives_up() {
+        try (LockHandle first = lock.acquireAsync().join()) {
+            CompletableFuture<LockHandle> waiting =
+                    DistributedLock.of(client, "lock").acquireAsync();
+            keys.awaitCount(2);
+            long lease = keys.list().stream()
+                    .filter(key -> key.createRevision() != first.fencingToken())
+                    .findAny()
+                    .orElseThrow()
+                    .lease();
+            waiting.cancel(false);
+            Eventually.await(() -> client.leases().find(lease).isEmpty());
+        }
     }
 
     @Test
