@@ -87,9 +87,7 @@ public final class SkyDnsPublisher implements AutoCloseable {
 
     private void check() {
         Optional<Leadership> leadership = latch.leadership();
-        if (leadership.isEmpty()
-                || !catalog.ready().isDone()
-                || !records.ready().isDone()) {
+        if (leadership.isEmpty() || !catalog.isReady() || !records.isReady()) {
             return;
         }
         Map<String, ServiceSnapshot> services = catalog.services();

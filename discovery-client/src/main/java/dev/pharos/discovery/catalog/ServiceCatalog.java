@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.concurrent.Futures;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.model.DiscoveryJsonCodec;
@@ -148,9 +149,15 @@ public final class ServiceCatalog implements AutoCloseable {
         evaluate(Set.of(service), cache.snapshot().revision());
     }
 
-    /** Completes when the registry has answered for the first time. */
+    /** Completes when the registry has answered for the first time. Cancel the future if you give up waiting. */
     public CompletableFuture<Map<String, ServiceSnapshot>> ready() {
-        return cache.ready().thenApply(known -> services);
+        CompletableFuture<PrefixSnapshot> ready = cache.ready();
+        return Futures.propagateCancellation(ready, ready.thenApply(known -> services));
+    }
+
+    /** Returns whether the future of {@link #ready} is done. */
+    public boolean isReady() {
+        return cache.isReady();
     }
 
     /** Completes when all changes made before this call are applied and handed to the listeners' executor. */
@@ -189,7 +196,7 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     private synchronized void apply(CacheUpdate update) {
-        acceptsLosses = isCacheOutdated && !cache.ready().isDone();
+        acceptsLosses = isCacheOutdated && !cache.isReady();
         Set<String> affected = new LinkedHashSet<>();
         for (KeyDifference difference : update.changes()) {
             KeyValue pair = difference.after().or(difference::before).orElseThrow();

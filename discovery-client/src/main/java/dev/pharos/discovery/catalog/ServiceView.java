@@ -80,9 +80,15 @@ public final class ServiceView implements AutoCloseable {
         return catalog.snapshot(name);
     }
 
-    /** Completes when the registry has answered for the first time. */
+    /** Completes when the registry has answered for the first time. Cancel the future if you give up waiting. */
     public CompletableFuture<ServiceSnapshot> ready() {
-        return catalog.ready().thenApply(services -> snapshot());
+        CompletableFuture<?> ready = catalog.ready();
+        return Futures.propagateCancellation(ready, ready.thenApply(services -> snapshot()));
+    }
+
+    /** Returns whether the future of {@link #ready} is done. */
+    public boolean isReady() {
+        return catalog.isReady();
     }
 
     /**
@@ -96,7 +102,7 @@ public final class ServiceView implements AutoCloseable {
             return CompletableFuture.completedFuture(snapshot());
         }
         CompletableFuture<ServiceSnapshot> result = new CompletableFuture<>();
-        if (!catalog.ready().isDone()) {
+        if (!isReady()) {
             // If the registry denies access, the catalog never becomes ready. Cached instances say nothing about that.
             diagnosis.checkRegistry().thenAccept(cause -> {
                 if (cause.reason() != Reason.UNKNOWN_SERVICE) {
@@ -104,7 +110,9 @@ public final class ServiceView implements AutoCloseable {
                 }
             });
         }
-        catalog.ready().thenCompose(services -> explain()).thenAccept(cause -> {
+        CompletableFuture<?> ready = catalog.ready();
+        result.whenComplete((snapshot, failure) -> ready.cancel(false));
+        ready.thenCompose(services -> explain()).thenAccept(cause -> {
             if (snapshot().available().isEmpty()) {
                 result.completeExceptionally(cause);
             } else {
@@ -124,7 +132,7 @@ public final class ServiceView implements AutoCloseable {
      */
     public CompletableFuture<DiscoveryException> explain() {
         ServiceSnapshot current = snapshot();
-        return current.size() > 0 && catalog.ready().isDone()
+        return current.size() > 0 && isReady()
                 ? CompletableFuture.completedFuture(diagnosis.noneAvailable(current))
                 : diagnosis.checkRegistry().thenApply(this::preferKnownInstances);
     }

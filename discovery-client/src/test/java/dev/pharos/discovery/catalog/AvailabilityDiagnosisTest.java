@@ -15,6 +15,7 @@ import dev.pharos.discovery.registration.Registration;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,7 +24,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -163,6 +168,42 @@ final class AvailabilityDiagnosisTest {
                             + "the registry at http://127.0.0.1:1 ")
                     .extracting("reason")
                     .isEqualTo(Reason.REGISTRY_UNREACHABLE);
+        }
+    }
+
+    @Test
+    void calls_that_give_up_during_an_outage_leave_nothing_in_memory() {
+        try (DiscoveryClient unreachable = DiscoveryClient.connect("http://127.0.0.1:1")) {
+            ServiceView view = unreachable.service("payments");
+            int calls = 10_000;
+            long before = liveFutures();
+            for (int i = 0; i < calls; i++) {
+                view.ready().cancel(false);
+                var unused = view.whenAvailable(Duration.ofMillis(1));
+            }
+            // The calls end within the few seconds of a check of the registry.
+            for (int check = 0; check < 10 && liveFutures() > before + calls / 2; check++) {
+                view.explain().join();
+            }
+            assertThat(liveFutures()).isLessThan(before + calls / 2);
+        }
+    }
+
+    /** Collects the garbage, and counts what is left. */
+    private static long liveFutures() {
+        try {
+            Object histogram = ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {null},
+                            new String[] {String[].class.getName()});
+            Matcher line = Pattern.compile("(\\d+) +\\d+ +java.util.concurrent.CompletableFuture ")
+                    .matcher(histogram.toString());
+            assertThat(line.find()).isTrue();
+            return Long.parseLong(line.group(1));
+        } catch (JMException failure) {
+            throw new IllegalStateException(failure);
         }
     }
 

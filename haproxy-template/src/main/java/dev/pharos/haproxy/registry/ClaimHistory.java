@@ -69,7 +69,7 @@ final class ClaimHistory implements AutoCloseable {
 
     /** Returns whether the keys have been loaded from the registry. */
     boolean isKnown() {
-        return cache.ready().isDone();
+        return cache.isReady();
     }
 
     /** Returns the claims of these services, the oldest first. */

@@ -89,7 +89,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     public boolean isKnown() {
         boolean isLate = System.nanoTime() - openedAt > HOPE_NANOS;
         // The program also works if its user has no permission to read the claims.
-        return catalog.ready().isDone() ? claims.isKnown() || isLate : isLate && !memories.isEmpty();
+        return catalog.isReady() ? claims.isKnown() || isLate : isLate && !memories.isEmpty();
     }
 
     @Override

@@ -17,7 +17,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,6 +56,9 @@ public final class PrefixCache implements AutoCloseable {
     private volatile Watcher watcher;
     private final CompletableFuture<PrefixSnapshot> ready = new CompletableFuture<>();
 
+    /** The futures of {@link #ready()}. As dependents of {@link #ready}, cancelled ones would stay during an outage. */
+    private final Set<CompletableFuture<PrefixSnapshot>> waiters = ConcurrentHashMap.newKeySet();
+
     /** Guarded by this, like every change of the snapshot. */
     private final List<Consumer<CacheUpdate>> listeners = new ArrayList<>();
 
@@ -85,6 +90,7 @@ public final class PrefixCache implements AutoCloseable {
         this.currentAt = openedAt - toSave.map(SavedSnapshot::ageNanos).orElse(0L);
         this.watcher = watch();
         ready.thenRun(this::check);
+        ready.whenComplete((first, cancelled) -> waiters.forEach(this::complete));
     }
 
     private Watcher watch() {
@@ -152,9 +158,32 @@ public final class PrefixCache implements AutoCloseable {
         return snapshot.get(key);
     }
 
-    /** Completes when the current state was received for the first time, and listeners have been called with it. */
+    /**
+     * Completes when the current state was received for the first time, and listeners have been called with it. Cancel
+     * the future if you give up waiting: until then, the cache keeps it in memory. To poll, use {@link #isReady}.
+     */
+    @SuppressWarnings("CollectionUndefinedEquality") // Waiters are compared by identity.
     public CompletableFuture<PrefixSnapshot> ready() {
-        return ready.copy();
+        CompletableFuture<PrefixSnapshot> waiter = new CompletableFuture<>();
+        waiters.add(waiter);
+        waiter.whenComplete((first, failure) -> waiters.remove(waiter));
+        if (ready.isDone()) {
+            complete(waiter);
+        }
+        return waiter;
+    }
+
+    private void complete(CompletableFuture<PrefixSnapshot> waiter) {
+        if (ready.isCancelled()) {
+            waiter.cancel(false);
+        } else {
+            waiter.complete(ready.join());
+        }
+    }
+
+    /** Whether the future of {@link #ready} is done: the current state was received, or the cache was closed before. */
+    public boolean isReady() {
+        return ready.isDone();
     }
 
     /** The maximum age of the newest snapshot: how long ago it was certainly current. Normally some seconds. */

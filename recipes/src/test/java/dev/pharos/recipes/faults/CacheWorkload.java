@@ -51,7 +51,7 @@ final class CacheWorkload implements Workload {
         private synchronized void recordAge() {
             long now = System.nanoTime();
             long since = now - cache.age().toNanos();
-            if (cache.ready().isDone()) {
+            if (cache.isReady()) {
                 reportedAges.add(new ReportedAge(cache.snapshot().revision(), since));
             }
         }

@@ -27,7 +27,7 @@ public final class PharosDiscoveryClient
     private final LookupProperties properties;
     private final ApplicationEventPublisher events;
     private final AtomicLong heartbeats = new AtomicLong();
-    private final Map<String, ServiceLookup> lookups = new ConcurrentHashMap<>();
+    private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
 
     /** Watches all services. Most applications never ask for their names. Set under this object's monitor. */
     private volatile @Nullable ServiceCatalog catalog;
@@ -56,47 +56,31 @@ public final class PharosDiscoveryClient
     }
 
     CompletableFuture<List<ServiceInstance>> instances(String service) {
-        return lookups.computeIfAbsent(service, ServiceLookup::new).instances();
+        ServiceView view = views.computeIfAbsent(service, this::watch);
+        // Read first, so that an empty list is not from before the registry answered.
+        boolean isReady = view.isReady();
+        List<ServiceInstance> known = available(view);
+        if (isReady || !known.isEmpty()) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return view.whenAvailable(properties.timeout())
+                .exceptionallyCompose(failure -> view.isReady()
+                        ? CompletableFuture.completedFuture(view.snapshot())
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(answered -> available(view));
     }
 
-    /** Looks up one service. Each wait for the registry stays in memory until it answers, so callers share them. */
-    private final class ServiceLookup {
-        private final ServiceView view;
-        private final CompletableFuture<?> ready;
-        private CompletableFuture<?> waiting = CompletableFuture.completedFuture(null);
+    private ServiceView watch(String service) {
+        ServiceView view = discovery.service(service);
+        // This watch may lag behind that of all services, and a gateway builds no route without an instance.
+        Subscription unused = view.addListener((before, after) -> publishHeartbeat());
+        return view;
+    }
 
-        ServiceLookup(String service) {
-            view = discovery.service(service);
-            ready = view.ready();
-            // This watch may lag behind that of all services, and a gateway builds no route without an instance.
-            Subscription unused = view.addListener((before, after) -> publishHeartbeat());
-        }
-
-        CompletableFuture<List<ServiceInstance>> instances() {
-            // Read first, so that an empty list is not from before the registry answered.
-            boolean isReady = ready.isDone();
-            List<ServiceInstance> known = available();
-            if (isReady || !known.isEmpty()) {
-                return CompletableFuture.completedFuture(known);
-            }
-            return awaitRegistry().thenApply(answered -> available());
-        }
-
-        private synchronized CompletableFuture<?> awaitRegistry() {
-            if (waiting.isDone()) {
-                waiting = view.whenAvailable(properties.timeout())
-                        .exceptionallyCompose(failure -> view.ready().isDone()
-                                ? CompletableFuture.completedFuture(view.snapshot())
-                                : CompletableFuture.failedFuture(failure));
-            }
-            return waiting;
-        }
-
-        private List<ServiceInstance> available() {
-            return view.snapshot().available().stream()
-                    .<ServiceInstance>map(PharosServiceInstance::new)
-                    .toList();
-        }
+    private static List<ServiceInstance> available(ServiceView view) {
+        return view.snapshot().available().stream()
+                .<ServiceInstance>map(PharosServiceInstance::new)
+                .toList();
     }
 
     private void publishHeartbeat() {
@@ -116,9 +100,10 @@ public final class PharosDiscoveryClient
 
     CompletableFuture<List<String>> services() {
         ServiceCatalog all = catalog();
-        return all.ready()
-                .thenApply(services -> true)
+        CompletableFuture<?> ready = all.ready();
+        return ready.thenApply(services -> true)
                 .completeOnTimeout(false, properties.timeout().toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((isReady, failure) -> ready.cancel(false))
                 .thenApply(isReady -> all.services().entrySet().stream()
                         .filter(service -> !service.getValue().isEmpty())
                         .map(Map.Entry::getKey)
