@@ -9,9 +9,13 @@ import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,14 +23,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
 @Timeout(180)
 class AutoJoinTest {
     private static final String AUTO_JOIN = "--auto-join";
@@ -65,6 +67,7 @@ class AutoJoinTest {
     }
 
     @Test
+    @Tag("long")
     void members_join_at_once_and_one_without_its_data_returns_under_a_new_id() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("first"), AUTO_JOIN);
                 LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
@@ -80,21 +83,7 @@ class AutoJoinTest {
             }
             awaitVoters(client, 3);
 
-            // A mistake in the peer URL must not evict the member that runs there.
             long formerId = third.server().memberId();
-            LocalServer mistaken = cluster.newMember(home.resolve("mistaken"));
-            Future<?> waiting = starts.submit(() -> {
-                mistaken.start(
-                        AUTO_JOIN,
-                        "--initial-advertise-peer-urls=" + third.peerUrl(),
-                        "--initial-cluster=" + entry(second) + ","
-                                + mistaken.address().name() + "=" + third.peerUrl());
-                return null;
-            });
-            assertThatThrownBy(() -> waiting.get(8, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
-            waiting.cancel(true);
-            assertThat(third.failure()).isEmpty();
-
             third.stop();
             Files.move(third.dataDir(), home.resolve("lost"));
             startJoining(third, second, "existing").get();
@@ -113,7 +102,84 @@ class AutoJoinTest {
         }
     }
 
+    private static List<Long> memberIds(LocalClusterClient client) {
+        return ClusterGrpc.newBlockingStub(client.channel())
+                .memberList(MemberListRequest.getDefaultInstance())
+                .getMembersList()
+                .stream()
+                .map(Member::getID)
+                .toList();
+    }
+
     @Test
+    @Tag("long")
+    void a_member_with_the_peer_url_of_a_stopped_one_changes_nothing() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("cluster"), 3)) {
+            LocalServer stopped = cluster.followers().get(0);
+            LocalServer leader = cluster.leader();
+            stopped.stop();
+            LocalServer mistaken = cluster.newMember(home.resolve("mistaken"));
+
+            try (LocalClusterClient client = new LocalClusterClient(leader);
+                    ServerSocket itsPort = new ServerSocket(
+                            URI.create(stopped.peerUrl()).getPort(), 50, InetAddress.getLoopbackAddress())) {
+                List<Long> before = memberIds(client);
+                Future<?> start = starts.submit(() -> {
+                    mistaken.start(
+                            AUTO_JOIN,
+                            "--initial-advertise-peer-urls=" + stopped.peerUrl(),
+                            "--initial-cluster=" + entry(leader) + ","
+                                    + mistaken.address().name() + "=" + stopped.peerUrl());
+                    return null;
+                });
+                awaitProbe(itsPort);
+                awaitProbe(itsPort);
+
+                assertThat(start).isNotDone();
+                assertThat(memberIds(client)).isEqualTo(before);
+                starts.shutdownNow();
+                assertThat(starts.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+            }
+        }
+    }
+
+    /** Drops the connections of running members, until a joining one checks its URL. */
+    private static void awaitProbe(ServerSocket port) throws IOException {
+        String request = "";
+        while (!request.contains("?probe=")) {
+            try (Socket connection = port.accept()) {
+                request = new String(connection.getInputStream().readNBytes(20), StandardCharsets.UTF_8);
+            }
+        }
+    }
+
+    @Test
+    void a_taken_name_and_a_url_that_only_this_machine_reaches_are_refused() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("first"));
+                LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
+            LocalServer first = cluster.member(0);
+            LocalServer second = cluster.newMember(home.resolve("second"));
+            String taken = first.address().name();
+
+            assertThatThrownBy(() -> second.start(
+                            AUTO_JOIN,
+                            "--name=" + taken,
+                            "--initial-cluster=other=" + first.peerUrl() + "," + taken + "=" + second.peerUrl()))
+                    .hasMessageContaining("choose another --name");
+
+            ClusterGrpc.newBlockingStub(client.channel())
+                    .memberUpdate(MemberUpdateRequest.newBuilder()
+                            .setID(first.server().memberId())
+                            .addPeerURLs("http://192.0.2.1:2380")
+                            .build());
+            assertThatThrownBy(startJoining(second, first, "existing")::get)
+                    .hasMessageContaining("set --initial-advertise-peer-urls to an address of this machine");
+            assertThat(memberIds(client)).hasSize(1);
+        }
+    }
+
+    @Test
+    @Tag("long")
     void a_founder_without_its_data_waits_while_the_others_are_silent() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("cluster"), 2, AUTO_JOIN)) {
             cluster.members().forEach(LocalServer::stop);

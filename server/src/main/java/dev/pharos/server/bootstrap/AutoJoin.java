@@ -7,7 +7,6 @@ import dev.pharos.server.bootstrap.discovery.EndpointConnection;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
-import dev.pharos.server.peer.client.PeerClient;
 import dev.pharos.server.peer.client.RemoteCluster;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
@@ -27,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -44,10 +44,10 @@ import java.util.stream.Collectors;
 public final class AutoJoin {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final long RETRY_MILLIS = 500;
+    private static final Pattern LOOPBACK_URL = Pattern.compile("https?://(localhost|127\\.[0-9.]+|\\[::1]):[0-9]*");
 
     private final ServerOptions options;
     private final ServerLog log;
-    private final PeerClient peers;
     private final Set<String> peerUrls;
     private int attempts;
     private String obstacle = "";
@@ -55,7 +55,6 @@ public final class AutoJoin {
     AutoJoin(ServerOptions options, BootstrapSources sources) {
         this.options = options;
         this.log = sources.log();
-        this.peers = sources.peerClient();
         this.peerUrls = options.member().urls().advertisePeer().stream()
                 .map(Object::toString)
                 .collect(Collectors.toSet());
@@ -75,11 +74,11 @@ public final class AutoJoin {
                         .write();
                 return founder.get();
             }
+            isRunning |= remote.isPresent();
             if (remote.isEmpty()) {
                 report("no other member answers at its peer URL; the initial cluster is "
                         + options.bootstrap().initialCluster());
-            } else {
-                isRunning = true;
+            } else if (ownsPeerUrls(remote.get())) {
                 Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
                         .flatMap(Function.identity())
                         .flatMap(remote.get()::member);
@@ -99,6 +98,23 @@ public final class AutoJoin {
                 && remote.member(founder.identity().memberId())
                         .filter(self -> !self.hasStarted() && self.clientUrls().isEmpty())
                         .isPresent();
+    }
+
+    /**
+     * With the URLs of another member, this one would remove it, or share its ID. With URLs that lead nowhere, it would
+     * become a voter that nobody can reach, because a learner catches up over connections that it opens itself.
+     */
+    private boolean ownsPeerUrls(RemoteCluster remote) {
+        boolean spansMachines = remote.members().stream()
+                .anyMatch(member -> member.peerUrls().stream().noneMatch(LOOPBACK_URL.asMatchPredicate()));
+        if (spansMachines && peerUrls.stream().allMatch(LOOPBACK_URL.asMatchPredicate())) {
+            throw new ServerStartException("the other members cannot reach this one at " + peerUrls
+                    + ": set --initial-advertise-peer-urls to an address of this machine");
+        }
+        Optional<String> problem = PeerUrlProbe.findProblem(options.member().urls());
+        problem.ifPresent(reason ->
+                report("--initial-advertise-peer-urls must lead to this member's --listen-peer-urls, but " + reason));
+        return problem.isEmpty();
     }
 
     /** Takes the next step. Returns the ID of this member once the cluster waits for it. */
@@ -132,10 +148,6 @@ public final class AutoJoin {
         if (self.get().getClientURLsList().isEmpty()) {
             return Optional.of(id);
         }
-        if (isServedAtPeerUrls()) {
-            report("another member runs at " + peerUrls + ": correct --initial-advertise-peer-urls, or stop it");
-            return Optional.empty();
-        }
         call(
                 voter,
                 cluster -> cluster.memberRemove(
@@ -144,13 +156,6 @@ public final class AutoJoin {
                 .with("member-id", Long.toHexString(id))
                 .write();
         return Optional.empty();
-    }
-
-    /** Whether a member answers at this member's advertised peer URLs. */
-    private boolean isServedAtPeerUrls() {
-        return peers.members(List.copyOf(peerUrls))
-                .handle((cluster, failure) -> failure == null)
-                .join();
     }
 
     /**
@@ -185,11 +190,6 @@ public final class AutoJoin {
     }
 
     private void askForPromotion(long self, ClusterState state) {
-        // A learner catches up over connections that it opens itself, even if nobody can reach it.
-        if (!isServedAtPeerUrls()) {
-            report("this member can't be reached at its advertised peer URLs " + peerUrls + ", so it stays a learner");
-            return;
-        }
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(self).build();
         try {
