@@ -14,6 +14,7 @@ import dev.pharos.spring.coordination.PharosLeaderOnly;
 import dev.pharos.spring.coordination.PharosLocked;
 import dev.pharos.spring.integration.PharosLeaderInitiator;
 import dev.pharos.spring.integration.PharosLockRegistry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -52,6 +53,13 @@ class CoordinationTest extends ApplicationFixture {
 
         @PharosLocked("order/#{#misspelt}")
         public void shipWrongly(long id) {}
+
+        /** Scheduling isn't enabled, so only tests call this. */
+        @Scheduled(fixedDelay = 10)
+        @PharosLocked
+        public void sweep() {
+            throw new AssertionError("the run was not skipped");
+        }
 
         @PharosLeaderOnly
         public void plan(Runnable work) {
@@ -205,11 +213,7 @@ class CoordinationTest extends ApplicationFixture {
         Jobs jobs = application.getBean(Jobs.class);
         Thread stopping = new Thread(application::close);
         Supplier<String> work = () -> {
-            stopping.start();
-            await().until(() -> !stopping.isAlive()
-                    || Stream.of(stopping.getStackTrace())
-                            .anyMatch(frame -> frame.getMethodName().equals("close")
-                                    && frame.getClassName().endsWith("InFlightCounter")));
+            beginStop(stopping);
             assertThat(client.kv()
                             .get(Get.prefix(isLocked ? "locks/" : "leaders/"))
                             .keyValues())
@@ -224,5 +228,51 @@ class CoordinationTest extends ApplicationFixture {
         }
         stopping.join();
         assertThat(application.isActive()).isFalse();
+    }
+
+    /** Starts the thread, and returns when its stop waits for running methods. */
+    private static void beginStop(Thread stopping) {
+        stopping.start();
+        await().until(() -> !stopping.isAlive()
+                || Stream.of(stopping.getStackTrace())
+                        .anyMatch(frame -> frame.getMethodName().equals("timedWait")));
+    }
+
+    @Test
+    void a_stop_refuses_new_locks_but_not_those_that_running_work_needs() throws InterruptedException {
+        ConfigurableApplicationContext application = start(Jobs.class);
+        Jobs jobs = application.getBean(Jobs.class);
+        Thread stopping = new Thread(application::close);
+
+        jobs.ship(1, () -> {
+            beginStop(stopping);
+            assertThatThrownBy(CompletableFuture.runAsync(() -> jobs.shipPatiently(1))::join)
+                    .hasMessageContaining("the application stops");
+            assertThat(CompletableFuture.runAsync(jobs::sweep)).succeedsWithin(Duration.ofMinutes(1));
+            return jobs.ship(2, () -> "nested");
+        });
+        stopping.join();
+    }
+
+    @Test
+    void a_leader_method_that_outlasts_the_stop_can_call_another_and_then_resigns() {
+        ConfigurableApplicationContext application = start(Jobs.class);
+        Leaderships leaderships = application.getBean(Leaderships.class);
+        await().until(() -> leaderships.held("orders").isPresent());
+        Jobs jobs = application.getBean(Jobs.class);
+        Thread stopping = new Thread(leaderships::stop);
+        List<String> runs = new CopyOnWriteArrayList<>();
+
+        jobs.plan(() -> {
+            beginStop(stopping);
+            // This ends the wait as its timeout would.
+            stopping.interrupt();
+            await().until(() -> !stopping.isAlive());
+            CompletableFuture.runAsync(() -> jobs.plan(() -> runs.add("new"))).join();
+            jobs.plan(() -> runs.add("nested"));
+        });
+
+        assertThat(runs).containsExactly("nested");
+        await().until(() -> client.kv().get(Get.prefix("leaders/")).keyValues().isEmpty());
     }
 }

@@ -19,6 +19,7 @@ import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.spring.connection.PharosStartupException;
 import dev.pharos.spring.discovery.PharosDiscoveryClient;
 import dev.pharos.spring.discovery.PharosReactiveDiscoveryClient;
+import dev.pharos.spring.registration.PharosAutoRegistration;
 import dev.pharos.spring.registration.PharosRegistration;
 import dev.pharos.spring.registration.PharosServiceRegistry;
 import io.grpc.BindableService;
@@ -54,6 +55,7 @@ import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.grpc.server.lifecycle.GrpcServerLifecycle;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -89,6 +91,28 @@ class DiscoveryTest extends ApplicationFixture {
         @LoadBalanced
         WebClient.Builder webClient() {
             return WebClient.builder();
+        }
+    }
+
+    /** Stops first of all beans, because it has the highest phase and depends on the registration. */
+    static class EarlyServer implements SmartLifecycle {
+        private volatile boolean isRunning;
+
+        EarlyServer(PharosAutoRegistration unused) {}
+
+        @Override
+        public void start() {
+            isRunning = true;
+        }
+
+        @Override
+        public void stop() {
+            isRunning = false;
+        }
+
+        @Override
+        public boolean isRunning() {
+            return isRunning;
         }
     }
 
@@ -351,6 +375,32 @@ class DiscoveryTest extends ApplicationFixture {
         start(NoBeans.class, PORT, "pharos.discovery.drain-timeout=1h").close();
 
         assertThat(orders()).isEmpty();
+    }
+
+    @Test
+    void all_instances_drain_at_once_and_before_any_server_stops() throws Exception {
+        ConfigurableApplicationContext application =
+                start(EarlyServer.class, PORT, "pharos.discovery.drain-timeout=1h");
+        application
+                .getBean(PharosServiceRegistry.class)
+                .register(PharosRegistration.of(RegistrationRequest.of("orders")
+                        .withHost("127.0.0.1")
+                        .port("grpc", 9090)
+                        .drainTimeout(Duration.ofHours(1))));
+        await().until(() -> orders().size() == 2);
+        EarlyServer server = application.getBean(EarlyServer.class);
+        String slowConsumer = DiscoveryKeys.defaults().consumerAckPrefix("orders") + "slow";
+        client.kv().put(slowConsumer, "0");
+
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(application::close);
+        try {
+            await().until(() -> orders().stream().allMatch(instance -> instance.status() == InstanceStatus.DRAINING));
+            assertThat(orders()).hasSize(2);
+            assertThat(server.isRunning()).isTrue();
+        } finally {
+            client.kv().delete(slowConsumer);
+        }
+        stopped.get();
     }
 
     @Test

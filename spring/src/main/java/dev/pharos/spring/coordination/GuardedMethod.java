@@ -110,13 +110,14 @@ final class GuardedMethod {
             return call.proceed();
         }
         String name = lockName(lock.get(), call);
-        if (!acquire(locks, name, lock.get().waitFor())) {
+        try {
+            acquire(locks, name, lock.get().waitFor());
+        } catch (LockNotAcquiredException notAcquired) {
             if (isScheduled && method.getReturnType() == void.class) {
-                LOG.debug(LogMessage.format("Skipped %s, because the lock %s is held", this, name));
+                LOG.debug(LogMessage.format("Skipped a scheduled run: %s", notAcquired.getMessage()));
                 return null;
             }
-            throw new LockNotAcquiredException(this + " did not run, because another caller holds the lock " + name
-                    + "; it waited " + DurationText.of(lock.get().waitFor()) + ", as set by waitFor");
+            throw notAcquired;
         }
         long startNanos = System.nanoTime();
         try {
@@ -154,9 +155,12 @@ final class GuardedMethod {
         return Objects.requireNonNullElse(rule.name().getValue(variables, String.class), "");
     }
 
-    private boolean acquire(NamedLocks locks, String name, Duration timeout) {
+    private void acquire(NamedLocks locks, String name, Duration timeout) {
         try {
-            return locks.tryAcquire(name, timeout);
+            if (!locks.tryAcquire(name, timeout)) {
+                throw new LockNotAcquiredException(this + " did not run, because another caller holds the lock " + name
+                        + "; it waited " + DurationText.of(timeout) + ", as set by waitFor");
+            }
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
             throw new LockNotAcquiredException(this + " was interrupted while it waited for the lock " + name);

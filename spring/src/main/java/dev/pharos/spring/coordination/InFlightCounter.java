@@ -1,6 +1,8 @@
 package dev.pharos.spring.coordination;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.logging.LogFactory;
 
@@ -11,43 +13,54 @@ import org.apache.commons.logging.LogFactory;
 final class InFlightCounter {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    private int count;
+    /** How deep each thread's work is nested. */
+    private final Map<Thread, Integer> depths = new HashMap<>();
+
     private boolean isClosed;
 
-    /** Returns false, and counts nothing, after {@link #close}. */
+    /** After {@link #close}, only nested work may begin: without it, the work that the stop waits for would break. */
+    synchronized boolean mayBegin() {
+        return !isClosed || depths.containsKey(Thread.currentThread());
+    }
+
+    /** Counts work of this thread, if it {@linkplain #mayBegin may begin}. */
     synchronized boolean tryBegin() {
-        if (isClosed) {
+        if (!mayBegin()) {
             return false;
         }
-        count++;
+        depths.merge(Thread.currentThread(), 1, Integer::sum);
         return true;
+    }
+
+    synchronized void end() {
+        depths.computeIfPresent(Thread.currentThread(), (thread, depth) -> depth == 1 ? null : depth - 1);
+        notifyAll();
     }
 
     synchronized void open() {
         isClosed = false;
     }
 
-    synchronized void end() {
-        count--;
-        notifyAll();
+    /** Whether no work runs, and none can begin. */
+    synchronized boolean isFinished() {
+        return isClosed && depths.isEmpty();
     }
 
-    /** Refuses new work, and waits for the rest. Returns false, and warns, if some still runs after the timeout. */
-    synchronized boolean close(String protection) {
+    /** Refuses new work, and waits for the rest. Warns if some still runs after the timeout. */
+    synchronized void close(String protection) {
         isClosed = true;
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         try {
-            while (count > 0 && deadline - System.nanoTime() > 0) {
+            while (!depths.isEmpty() && deadline - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
-        if (count > 0) {
+        if (!depths.isEmpty()) {
             LogFactory.getLog(InFlightCounter.class)
                     .warn("The application stops while work under " + protection
                             + " still runs. Another instance may begin before it has ended.");
         }
-        return count == 0;
     }
 }

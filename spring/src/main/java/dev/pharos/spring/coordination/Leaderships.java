@@ -105,6 +105,15 @@ public final class Leaderships implements SmartLifecycle {
             return held(name).isPresent() ? method.run() : null;
         } finally {
             methods.end();
+            resignIfStopped();
+        }
+    }
+
+    /** A method may outlast the wait of {@link #stop}. The leaderships then end with it, or with the session. */
+    private synchronized void resignIfStopped() {
+        if (methods.isFinished()) {
+            latches.values().forEach(LeaderLatch::close);
+            latches.clear();
         }
     }
 
@@ -129,11 +138,8 @@ public final class Leaderships implements SmartLifecycle {
         synchronized (this) {
             isRunning = false;
         }
-        // Otherwise the leaderships end with the session, as late as possible.
-        if (methods.close("a leadership")) {
-            latches.values().forEach(LeaderLatch::close);
-            latches.clear();
-        }
+        methods.close("a leadership");
+        resignIfStopped();
     }
 
     @Override

@@ -49,6 +49,7 @@ public final class NamedLocks implements AutoCloseable {
      * @throws CallFailedException if the cluster refuses, or doesn't answer
      * @throws SessionLostException if the session has no lease
      * @throws LockLostException if this thread has acquired the lock before, and lost it
+     * @throws LockNotAcquiredException if the application stops, and this thread holds no other lock
      */
     public boolean tryAcquire(String name, Duration timeout) throws InterruptedException {
         Owner owner = Owner.current(name);
@@ -60,14 +61,21 @@ public final class NamedLocks implements AutoCloseable {
             holds.put(owner, new Hold(hold.handle(), hold.count() + 1));
             return true;
         }
+        if (!holders.mayBegin()) {
+            throw stopping(name);
+        }
         Optional<LockHandle> handle =
                 DistributedLock.of(session, PREFIX + escape(name)).tryAcquire(timeout);
         if (handle.isPresent() && !holders.tryBegin()) {
             handle.get().close();
-            throw new LockNotAcquiredException(name + " was not acquired, because the application stops");
+            throw stopping(name);
         }
         handle.ifPresent(acquired -> holds.put(owner, new Hold(acquired, 1)));
         return handle.isPresent();
+    }
+
+    private static LockNotAcquiredException stopping(String name) {
+        return new LockNotAcquiredException(name + " was not acquired, because the application stops");
     }
 
     /**

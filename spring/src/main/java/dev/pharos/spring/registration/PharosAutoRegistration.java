@@ -142,8 +142,7 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
         if (registry.registrations().isEmpty()) {
             return;
         }
-        registry.find(instance).ifPresent(this::deregister);
-        registry.close();
+        registry.find(instance).ifPresentOrElse(this::deregisterAll, registry::close);
         try {
             // A consumer confirms that it no longer chooses this instance. Nobody can confirm that the calls for which
             // it has already chosen it have arrived.
@@ -153,13 +152,13 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
         }
     }
 
-    private void deregister(Registration registration) {
+    private void deregisterAll(Registration registration) {
         // The discovery client reports this, too, but to the JDK's logging, which ends when the JVM begins to exit.
         if (registration.state() != RegistrationState.REGISTERED) {
             LOG.warn("Consumers may not learn that " + instance + " stops: " + registration.problem());
         }
         hooks().forEach(hook -> hook.postProcessBeforeStopRegister(instance));
-        registry.deregister(instance);
+        registry.close();
         hooks().forEach(hook -> hook.postProcessAfterStopRegister(instance));
         LOG.info("Deregistered " + instance + " from Pharos");
     }

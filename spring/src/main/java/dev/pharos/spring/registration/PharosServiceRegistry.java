@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
@@ -126,9 +128,13 @@ public final class PharosServiceRegistry implements ServiceRegistry<PharosRegist
                 .orElse("UNKNOWN");
     }
 
-    /** Deregisters all instances. */
+    /** Deregisters all instances at the same time, so that their drain timeouts don't add up. */
     @Override
     public void close() {
-        entries.keySet().forEach(this::deregister);
+        Executor ownThread = task -> new Thread(task, "pharos-drain").start();
+        CompletableFuture.allOf(entries.keySet().stream()
+                        .map(instance -> CompletableFuture.runAsync(() -> deregister(instance), ownThread))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 }
