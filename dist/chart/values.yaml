@@ -11,8 +11,9 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Whether an installation founds a cluster ("new") or only continues one ("existing"). By default, it founds one unless
-# the members' volumes exist. With Argo CD, for which each sync is an installation, set "existing" once the cluster runs.
+# Whether members without data may found a cluster ("new") or only join one ("existing"). Leave this empty with Helm: an
+# installation then founds a cluster unless the members' volumes exist. With Argo CD or "helm template", set "new" for
+# the first sync, and "existing" as soon as the cluster runs.
 clusterState: ""
 clusterDomain: cluster.local
 

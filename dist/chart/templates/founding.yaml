@@ -4,15 +4,21 @@ no other one must wait: it would return under its old identity, without its log 
 
 A hook creates the ConfigMap before an installation, unless volumes of an earlier one exist. When the cluster runs, a
 second hook of the same name replaces it and is deleted. After a failed installation, an upgrade takes this last step.
+An installation that doesn't found a cluster deletes the ConfigMap, which an earlier one that failed may have left.
+
+With clusterState, the user sets the state in NAME-members instead. That is for tools that can't run these hooks.
 */}}
 {{- $name := include "pharos.fullname" . }}
 {{- $hasVolumes := false }}
 {{- range $i := until 7 }}
 {{- $hasVolumes = or $hasVolumes (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name $i)) }}
 {{- end }}
-{{- $state := .Values.clusterState | default (ternary "existing" "new" (not (empty $hasVolumes))) }}
-{{- $founds := and .Release.IsInstall (eq $state "new") }}
-{{- if $founds }}
+{{- $decides := and .Release.IsInstall (not .Values.clusterState) }}
+{{- $founds := and $decides (not $hasVolumes) }}
+{{- if and $decides $hasVolumes .Values.restore.claim }}
+{{- fail (printf "the snapshot would be ignored, because volumes of an earlier cluster exist: delete all claims data-%s-N, or leave out restore.claim to continue that cluster" $name) }}
+{{- end }}
+{{- if .Release.IsInstall }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -20,11 +26,15 @@ metadata:
   name: {{ $name }}-founding
   annotations:
     helm.sh/hook: pre-install
+{{- if $founds }}
     helm.sh/hook-delete-policy: before-hook-creation
 data:
   PHAROS_INITIAL_CLUSTER_STATE: new
+{{- else }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}
-{{- if or $founds (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founding" $name)) }}
+{{- end }}
+{{- if or $founds (and .Release.IsUpgrade (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-founding" $name))) }}
 ---
 apiVersion: batch/v1
 kind: Job

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class ChartTest {
     private static final String SECURE =
-            "--set=auth.existingSecret=root,tls.clientSecret=tls,snapshots.enabled=true,snapshots.keep=1";
+            "--set=auth.existingSecret=root,tls.clientSecret=tls,tls.peerSecret=tls,tls.clientCertAuth=true,"
+                    + "snapshots.enabled=true,snapshots.keep=1";
 
     @TempDir
     private Path folder;
@@ -39,6 +40,11 @@ class ChartTest {
         assertThat(Packages.run("helm", "template", "chart", "--no-hooks"))
                 .as("what stays after the installation")
                 .doesNotContain("STATE: new");
+        assertThat(Packages.run("helm", "template", "chart", "--set=clusterState=new"))
+                .as("for tools that keep only one hook of each name")
+                .containsOnlyOnce("STATE: new")
+                .containsOnlyOnce("hook: pre-install")
+                .doesNotContain("post-install");
     }
 
     private static String secureEtcdctl(PodRunner pods, int pod, String command)
@@ -46,14 +52,18 @@ class ChartTest {
         List<String> arguments = new ArrayList<>(List.of(
                 "--endpoints=https://" + pods.host(pod) + ":2379",
                 "--cacert=/etc/pharos/client/ca.crt",
+                "--cert=/etc/pharos/client/tls.crt",
+                "--key=/etc/pharos/client/tls.key",
                 "--user=root:" + PodRunner.PASSWORD));
         arguments.addAll(List.of(command.split(" ", -1)));
         return pods.etcdctl(arguments.toArray(String[]::new));
     }
 
     private static void createCertificate(PodRunner pods) throws IOException, InterruptedException {
+        // Here, the connections of all pods come from 127.0.0.1.
         String command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=member"
-                + " -addext 'subjectAltName=DNS:*.pharos-headless.test.svc.cluster.local' -keyout tls.key -out tls.crt"
+                + " -addext 'subjectAltName=DNS:*.pharos-headless.test.svc.cluster.local,IP:127.0.0.1'"
+                + " -keyout tls.key -out tls.crt"
                 + " && cp tls.crt ca.crt && chown 1001 *";
         Packages.run(new ProcessBuilder("sh", "-c", command)
                 .directory(pods.volume("tls").toFile()));
@@ -98,6 +108,7 @@ class ChartTest {
             pods.awaitReady(0);
             pods.runJob("-enable-auth");
             assertThat(secureEtcdctl(pods, 0, "get key --print-value-only")).isEqualTo("kept");
+            assertThat(secureEtcdctl(pods, 0, "get key --write-out=json")).containsPattern("\"revision\":1[0-9]{9}");
         }
     }
 

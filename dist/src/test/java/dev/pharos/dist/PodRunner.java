@@ -39,7 +39,7 @@ final class PodRunner implements AutoCloseable {
         this.folder = folder;
         this.name = name;
         this.searchPath = Packages.searchPath(Packages.unpackImage(folder));
-        for (String mountPoint : List.of("snapshots", "bitnami/etcd", "etc/pharos/client")) {
+        for (String mountPoint : List.of("snapshots", "bitnami/etcd", "etc/pharos/client", "etc/pharos/peer")) {
             Files.createDirectories(folder.resolve("root").resolve(mountPoint));
         }
         Files.write(
