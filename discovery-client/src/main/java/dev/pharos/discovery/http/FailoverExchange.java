@@ -1,7 +1,6 @@
 package dev.pharos.discovery.http;
 
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.loadbalancer.InstancePool;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
@@ -12,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -39,7 +39,6 @@ final class FailoverExchange<T> {
     private final ServiceLoadBalancer balancer;
     private final Predicate<Throwable> isRetryable;
     private final Function<HttpRequest, CompletableFuture<HttpResponse<T>>> sender;
-    private final LoadBalancingStrategy strategy = LoadBalancingStrategy.minLoaded();
     private final Set<String> tried = new HashSet<>();
     private final CompletableFuture<HttpResponse<T>> result = new CompletableFuture<>();
 
@@ -77,20 +76,14 @@ final class FailoverExchange<T> {
 
     /** @param otherwise called if there is no other instance */
     private void sendToNext(Runnable otherwise) {
-        balancer.choose(this::chooseUntried)
-                .filter(instance -> tried.add(instance.instance().id()))
-                .ifPresentOrElse(this::send, otherwise);
-    }
-
-    private WeightedInstance chooseUntried(InstancePool pool) {
-        WeightedInstance chosen = strategy.choose(pool);
-        for (int i = 0; i < pool.size() && tried.contains(chosen.instance().id()); i++) {
-            chosen = pool.get(i);
-        }
-        return chosen;
+        Optional<WeightedInstance> next = tried.isEmpty()
+                ? balancer.choose(LoadBalancingStrategy.minLoaded())
+                : balancer.chooseAmong(instance -> !tried.contains(instance.id()));
+        next.ifPresentOrElse(this::send, otherwise);
     }
 
     private void send(WeightedInstance instance) {
+        tried.add(instance.instance().id());
         PickedInstance pick = balancer.startCall(instance);
         CompletableFuture<HttpResponse<T>> sent;
         try {

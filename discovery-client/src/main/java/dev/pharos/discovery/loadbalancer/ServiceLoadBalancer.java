@@ -75,8 +75,8 @@ public final class ServiceLoadBalancer {
     }
 
     /**
-     * Chooses by weight among some of the instances, without counting a call, for frameworks that filter instances
-     * themselves. Empty if each of them is unavailable, ejected, or outside a preferred zone that takes all calls.
+     * Chooses by weight among some of the instances, without counting a call, for retries and for frameworks that
+     * filter instances. Empty if each is unavailable, ejected, or outside a preferred zone that takes all calls.
      */
     public Optional<WeightedInstance> chooseAmong(Predicate<ServiceInstance> candidates) {
         List<WeightedInstance> allowed = pool().stream()
