@@ -1,6 +1,7 @@
 package dev.pharos.etcdctl.discover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
@@ -86,6 +87,9 @@ final class DiscoverProcessTest {
 
     @Test
     void a_command_is_registered_when_it_listens_and_drained_before_it_ends() throws IOException, InterruptedException {
+        assumeTrue(
+                exitCode(new ProcessBuilder("/bin/sh", "-c", "kill -HUP $$").start()) != 0,
+                "skipped: SIGHUP is ignored, as under nohup");
         int port = freePort();
         String name = "orders/10.0.0.7:" + port;
         Process process = start(
