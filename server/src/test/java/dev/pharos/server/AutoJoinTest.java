@@ -8,21 +8,25 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,8 +136,7 @@ class AutoJoinTest {
                                     + mistaken.address().name() + "=" + stopped.peerUrl());
                     return null;
                 });
-                awaitProbe(itsPort);
-                awaitProbe(itsPort);
+                awaitTwoRequests(itsPort, "/version?probe=");
 
                 assertThat(start).isNotDone();
                 assertThat(memberIds(client)).isEqualTo(before);
@@ -143,13 +146,49 @@ class AutoJoinTest {
         }
     }
 
-    /** Drops the connections of running members, until a joining one checks its URL. */
-    private static void awaitProbe(ServerSocket port) throws IOException {
-        String request = "";
-        while (!request.contains("?probe=")) {
+    /** Drops all connections, also those of the running members, until two requests for the path have come. */
+    private static void awaitTwoRequests(ServerSocket port, String path) throws SocketException {
+        byte[] request = ("GET " + path).getBytes(StandardCharsets.UTF_8);
+        AtomicInteger count = new AtomicInteger();
+        port.setSoTimeout(1000);
+        Await.until("two requests for " + path, () -> {
             try (Socket connection = port.accept()) {
-                request = new String(connection.getInputStream().readNBytes(20), StandardCharsets.UTF_8);
+                connection.setSoTimeout(1000);
+                return Arrays.equals(connection.getInputStream().readNBytes(request.length), request)
+                        && count.incrementAndGet() == 2;
+            } catch (IOException none) {
+                return false;
             }
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void a_learner_that_cannot_be_reached_is_not_promoted() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("first"));
+                LocalClusterClient client = new LocalClusterClient(cluster.member(0));
+                ServerSocket elsewhere = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            ClusterGrpc.ClusterBlockingStub members = ClusterGrpc.newBlockingStub(client.channel());
+            String url = "http://127.0.0.1:" + elsewhere.getLocalPort();
+            String advertised = "--initial-advertise-peer-urls=" + url;
+            members.memberAdd(MemberAddRequest.newBuilder()
+                    .addPeerURLs(url)
+                    .setIsLearner(true)
+                    .build());
+            LocalServer learner = cluster.newMember(home.resolve("learner"));
+            learner.start(
+                    advertised,
+                    "--initial-cluster=" + entry(cluster.member(0)) + ","
+                            + learner.address().name() + "=" + url);
+            learner.stop();
+
+            learner.start(advertised, AUTO_JOIN);
+            awaitTwoRequests(elsewhere, "/members ");
+
+            assertThat(members.memberList(MemberListRequest.getDefaultInstance())
+                            .getMembersList())
+                    .filteredOn(Member::getIsLearner)
+                    .hasSize(1);
         }
     }
 

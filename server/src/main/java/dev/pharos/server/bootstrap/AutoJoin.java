@@ -7,7 +7,9 @@ import dev.pharos.server.bootstrap.discovery.EndpointConnection;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.peer.client.PeerClient;
 import dev.pharos.server.peer.client.RemoteCluster;
+import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.Member;
@@ -23,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -48,6 +51,7 @@ public final class AutoJoin {
 
     private final ServerOptions options;
     private final ServerLog log;
+    private final PeerClient peers;
     private final Set<String> peerUrls;
     private int attempts;
     private String obstacle = "";
@@ -55,6 +59,7 @@ public final class AutoJoin {
     AutoJoin(ServerOptions options, BootstrapSources sources) {
         this.options = options;
         this.log = sources.log();
+        this.peers = sources.peerClient();
         this.peerUrls = options.member().urls().advertisePeer().stream()
                 .map(Object::toString)
                 .collect(Collectors.toSet());
@@ -100,10 +105,7 @@ public final class AutoJoin {
                         .isPresent();
     }
 
-    /**
-     * With the URLs of another member, this one would remove it, or share its ID. With URLs that lead nowhere, it would
-     * become a voter that nobody can reach, because a learner catches up over connections that it opens itself.
-     */
+    /** With the URLs of another member, this one would remove it, or share its ID. */
     private boolean ownsPeerUrls(RemoteCluster remote) {
         boolean spansMachines = remote.members().stream()
                 .anyMatch(member -> member.peerUrls().stream().noneMatch(LOOPBACK_URL.asMatchPredicate()));
@@ -181,11 +183,26 @@ public final class AutoJoin {
     private void promote(long self, Supplier<ClusterState> state) {
         try {
             while (isLearner(self, state.get())) {
-                askForPromotion(self, state.get());
+                // A learner catches up over connections that it opens itself, even if nobody can reach it.
+                if (answersAtPeerUrls()) {
+                    askForPromotion(self, state.get());
+                }
                 TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Asks as the other members would. Unlike the probe before a join, this also checks the scheme and TLS. */
+    private boolean answersAtPeerUrls() throws InterruptedException {
+        try {
+            peers.members(List.copyOf(peerUrls)).get();
+            return true;
+        } catch (ExecutionException unreachable) {
+            report("this member stays a learner, because it can't be reached at its advertised peer URLs: "
+                    + CompletionCause.of(unreachable).getMessage());
+            return false;
         }
     }
 
