@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ class SecureClusterTest extends ApplicationFixture {
                 "spring.config.import=pharos:",
                 "pharos.discovery.port=8080",
                 "pharos.discovery.fail-fast=true",
-                "pharos.discovery.drain-timeout=1h");
+                "pharos.discovery.drain-timeout=90s");
 
         assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
         assertThat(application.getBean(CoordinationTest.Jobs.class).ship(1, () -> "done"))
@@ -72,7 +73,7 @@ class SecureClusterTest extends ApplicationFixture {
                     .isEmpty());
         }
         // If it couldn't see that it has no consumers, this would take the whole drain timeout.
-        application.close();
+        assertThat(CompletableFuture.runAsync(application::close)).succeedsWithin(TIMEOUT);
     }
 
     private TestCertificate restartWithTls() throws InterruptedException {

@@ -8,9 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
@@ -131,10 +129,17 @@ public final class PharosServiceRegistry implements ServiceRegistry<PharosRegist
     /** Deregisters all instances at the same time, so that their drain timeouts don't add up. */
     @Override
     public void close() {
-        Executor ownThread = task -> new Thread(task, "pharos-drain").start();
-        CompletableFuture.allOf(entries.keySet().stream()
-                        .map(instance -> CompletableFuture.runAsync(() -> deregister(instance), ownThread))
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
+        List<Thread> drains = entries.keySet().stream()
+                .map(instance -> new Thread(() -> deregister(instance), "pharos-drain"))
+                .toList();
+        drains.forEach(Thread::start);
+        try {
+            for (Thread drain : drains) {
+                drain.join();
+            }
+        } catch (InterruptedException interruption) {
+            drains.forEach(Thread::interrupt);
+            Thread.currentThread().interrupt();
+        }
     }
 }
