@@ -13,9 +13,11 @@ With clusterState, the user sets the state in NAME-members instead. That is for 
 {{- range $i := until 7 }}
 {{- $hasVolumes = or $hasVolumes (lookup "v1" "PersistentVolumeClaim" $.Release.Namespace (printf "data-%s-%d" $name $i)) }}
 {{- end }}
-{{- $decides := and .Release.IsInstall (not .Values.clusterState) }}
-{{- $founds := and $decides (not $hasVolumes) }}
-{{- if and $decides $hasVolumes .Values.restore.claim }}
+{{- $founds := and .Release.IsInstall (not .Values.clusterState) (not $hasVolumes) }}
+{{- $restores := and .Release.IsInstall .Values.restore.claim }}
+{{- if and $restores (eq .Values.clusterState "existing") }}
+{{- fail "the snapshot would be ignored, because clusterState is existing: restore with --set clusterState= (empty), or leave out restore.claim" }}
+{{- else if and $restores $hasVolumes }}
 {{- fail (printf "the snapshot would be ignored, because volumes of an earlier cluster exist: delete all claims data-%s-N, or leave out restore.claim to continue that cluster" $name) }}
 {{- end }}
 {{- if .Release.IsInstall }}

@@ -1,6 +1,7 @@
 package dev.pharos.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.testkit.etcd.EtcdProcess;
@@ -45,6 +46,11 @@ class ChartTest {
                 .containsOnlyOnce("STATE: new")
                 .containsOnlyOnce("hook: pre-install")
                 .doesNotContain("post-install");
+        assertThat(Packages.run("helm", "template", "chart", "--set=clusterState=new", "--is-upgrade"))
+                .doesNotContain("STATE: new");
+        assertThatThrownBy(() -> Packages.run(
+                        "helm", "template", "chart", "--set=clusterState=existing,restore.claim=a,restore.file=b"))
+                .hasMessageContaining("the snapshot would be ignored");
     }
 
     private static String secureEtcdctl(PodRunner pods, int pod, String command)
