@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDB;
 
 /** Unpacks RocksDB's native library once for all processes of a test run, as the launcher does. */
-final class NativeFolder {
+public final class NativeFolder {
     private static final String LIBRARY = "librocksdbjni-linux64.so";
     private static final Path FOLDER = unpack();
 
     private NativeFolder() {}
 
-    static Path path() {
+    public static Path path() {
         return FOLDER;
     }
 

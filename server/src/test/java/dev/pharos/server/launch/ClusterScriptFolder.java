@@ -1,5 +1,6 @@
 package dev.pharos.server.launch;
 
+import dev.pharos.server.chaos.NativeFolder;
 import dev.pharos.server.launch.Launcher.Ended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +35,9 @@ final class ClusterScriptFolder implements AutoCloseable {
     private final Path script;
     private final Map<String, String> environment = new HashMap<>();
 
+    /** For requests between two commands, because each status takes many processes. */
+    private final Map<String, Row> knownRows = new HashMap<>();
+
     private ClusterScriptFolder(Path root, Path script) {
         this.root = root;
         this.script = script;
@@ -54,7 +58,8 @@ final class ClusterScriptFolder implements AutoCloseable {
         return with(
                 root,
                 "export MALLOC_ARENA_MAX=2\nexec '" + java + "' -Xmx160m -XX:TieredStopAtLevel=1"
-                        + " -XX:+UseSerialGC -XX:-UsePerfData -Xshare:auto -Djava.io.tmpdir='" + scratch + "' -cp '"
+                        + " -XX:+UseSerialGC -XX:-UsePerfData -Xshare:auto -Djava.io.tmpdir='" + scratch + "'"
+                        + " -Djava.library.path='" + NativeFolder.path() + "' -cp '"
                         + System.getProperty("java.class.path") + "' dev.pharos.server.ServerMain \"$@\"\n");
     }
 
@@ -93,11 +98,13 @@ final class ClusterScriptFolder implements AutoCloseable {
     }
 
     Ended run(String... arguments) throws IOException, InterruptedException {
+        knownRows.clear();
         return Launcher.run(script, root, environment, arguments);
     }
 
     /** Runs shell commands in this directory, as a user would. The first failure ends them. */
     Ended shell(String lines) throws IOException, InterruptedException {
+        knownRows.clear();
         return Launcher.run(Path.of("/bin/bash"), root, environment, "-e", "-o", "pipefail", "-c", lines);
     }
 
@@ -137,8 +144,11 @@ final class ClusterScriptFolder implements AutoCloseable {
 
     /** Calls the JSON gateway of a member. */
     String ask(String name, String path, String json) throws IOException, InterruptedException {
+        if (!knownRows.containsKey(name)) {
+            knownRows.put(name, row(name));
+        }
         HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + row(name).clients() + path))
+                        URI.create("http://" + knownRows.get(name).clients() + path))
                 .POST(BodyPublishers.ofString(json))
                 .timeout(TIMEOUT)
                 .build();
