@@ -11,18 +11,31 @@ import dev.pharos.server.logging.JulBridge;
 import dev.pharos.server.logging.LogOptions;
 import dev.pharos.server.logging.ServerLog;
 import java.io.PrintStream;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 
 /** The server program {@code pharos}: reads its configuration, then runs a member until a signal stops it. */
 public final class ServerMain {
+    private static final String NAME_CACHE_SECONDS = "2";
+
     private ServerMain() {}
 
     public static void main(String[] arguments) {
+        shortenNameCache();
         Map<String, String> environment = System.getenv();
         // Help, version and configuration errors go to the terminal; everything else goes to the log.
         Console console = new Console(System.out, System.err);
         ConfigReader.read(List.of(arguments), environment).accept(new ConfigResultHandler(environment, console));
+    }
+
+    /**
+     * A member may return at another address, as in Kubernetes. The JVM would dial the old one for 30 seconds, and
+     * remember for 10 that the name was unknown in between.
+     */
+    private static void shortenNameCache() {
+        Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
+        Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
     }
 
     /** Writes to the terminal and ends the process. */

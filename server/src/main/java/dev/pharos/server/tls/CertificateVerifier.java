@@ -44,7 +44,8 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
                     && !options.callers().skipAddressCheck()
                     && !CertificateNames.allowsAddress(chain[0], caller)) {
                 throw new CertificateException("none of its SANs matches the address " + caller.getHostAddress()
-                        + "; add the address, or set --peer-skip-client-san-verification");
+                        + "; if DNS doesn't learn it soon, add the address, or set"
+                        + " --peer-skip-client-san-verification");
             }
         });
     }

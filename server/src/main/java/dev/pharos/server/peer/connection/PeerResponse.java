@@ -1,6 +1,7 @@
 package dev.pharos.server.peer.connection;
 
 import io.netty.handler.timeout.ReadTimeoutException;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 
 /**
@@ -28,6 +29,10 @@ record PeerResponse(int status, String text, Duration took) {
             return "timed out while waiting for data";
         }
         String message = cause.getMessage();
+        if (message != null && cause instanceof NoRouteToHostException) {
+            // Netty's native transport writes "null: ADDRESS".
+            return message.replaceFirst("^null:", "no route to host:");
+        }
         return message == null ? cause.getClass().getSimpleName() : message;
     }
 }
