@@ -79,7 +79,7 @@ containers:
     {{- include "pharos.container" . | nindent 4 }}
     command: {{ include "pharos.script" $ }}
     resources:
-      requests: {cpu: 100m, memory: 256Mi}
+      requests: {cpu: 10m, memory: 256Mi}
       limits: {memory: 512Mi}
     env:
       - {name: MEMBERS, value: {{ join "," $endpoints | quote }}}

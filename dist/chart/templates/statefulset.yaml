@@ -61,6 +61,8 @@ spec:
   serviceName: {{ $name }}-headless
   # No member is ready before a majority runs.
   podManagementPolicy: Parallel
+  # The cluster's DNS may return a pod's old address for 30 seconds. A rolling update must not stop the next pod before.
+  minReadySeconds: 30
   selector:
     matchLabels: {{- include "pharos.selectorLabels" . | nindent 6 }}
   template:
