@@ -16,6 +16,9 @@ public final class ErrorHints {
             "the server does not use TLS: write http:// in front of the endpoint",
             "Network closed for unknown reason",
             "the server closes the connection at once: if it uses TLS, write https:// in front of the endpoint",
+            "Connection reset",
+            "the server has dropped the connection: if that repeats and it uses TLS, write https:// in front of the"
+                    + " endpoint",
             "First received frame was not SETTINGS",
             "this is not a gRPC port: clients use port 2379, not 2380;"
                     + " if the server uses TLS, write https:// in front of the endpoint",
