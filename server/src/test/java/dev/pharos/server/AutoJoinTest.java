@@ -136,7 +136,7 @@ class AutoJoinTest {
                                     + mistaken.address().name() + "=" + stopped.peerUrl());
                     return null;
                 });
-                awaitTwoRequests(itsPort, "/version?probe=");
+                awaitRequests(itsPort, "/version?probe=", 2);
 
                 assertThat(start).isNotDone();
                 assertThat(memberIds(client)).isEqualTo(before);
@@ -146,16 +146,16 @@ class AutoJoinTest {
         }
     }
 
-    /** Drops all connections, also those of the running members, until two requests for the path have come. */
-    private static void awaitTwoRequests(ServerSocket port, String path) throws SocketException {
+    /** Drops all connections, also those of the running members, until enough requests for the path have come. */
+    private static void awaitRequests(ServerSocket port, String path, int expected) throws SocketException {
         byte[] request = ("GET " + path).getBytes(StandardCharsets.UTF_8);
         AtomicInteger count = new AtomicInteger();
         port.setSoTimeout(1000);
-        Await.until("two requests for " + path, () -> {
+        Await.until(expected + " requests for " + path, () -> {
             try (Socket connection = port.accept()) {
                 connection.setSoTimeout(1000);
                 return Arrays.equals(connection.getInputStream().readNBytes(request.length), request)
-                        && count.incrementAndGet() == 2;
+                        && count.incrementAndGet() == expected;
             } catch (IOException none) {
                 return false;
             }
@@ -183,7 +183,8 @@ class AutoJoinTest {
             learner.stop();
 
             learner.start(advertised, AUTO_JOIN);
-            awaitTwoRequests(elsewhere, "/members ");
+            // The cluster may refuse the first attempts anyway, because the learner has only just connected.
+            awaitRequests(elsewhere, "/members ", 16);
 
             assertThat(members.memberList(MemberListRequest.getDefaultInstance())
                             .getMembersList())
