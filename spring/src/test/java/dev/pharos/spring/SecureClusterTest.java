@@ -17,6 +17,8 @@ import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,8 +117,7 @@ class SecureClusterTest extends ApplicationFixture {
     }
 
     private static AuthRoleGrantPermissionRequest toRequest(MatchResult grant) {
-        byte[] end = ByteString.copyFromUtf8(grant.group(2)).toByteArray();
-        end[end.length - 1]++;
+        byte[] end = KeyRange.prefixEnd(Bytes.fromUtf8(grant.group(2))).toByteArray();
         return AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("orders")
                 .setPerm(Permission.newBuilder()
