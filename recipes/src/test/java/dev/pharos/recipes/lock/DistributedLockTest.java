@@ -159,7 +159,7 @@ final class DistributedLockTest {
     }
 
     @Test
-    void a_lock_without_a_session_revokes_its_lease_when_the_caller_gives_up() {
+    void a_lock_without_a_session_revokes_its_lease_when_the_caller_gives_up() throws InterruptedException {
         try (LockHandle first = lock.acquireAsync().join()) {
             CompletableFuture<LockHandle> waiting =
                     DistributedLock.of(client, "lock").acquireAsync();
@@ -171,6 +171,7 @@ final class DistributedLockTest {
                     .lease();
             waiting.cancel(false);
             Eventually.await(() -> client.leases().find(lease).isEmpty());
+            assertThat(DistributedLock.of(client, "lock").tryAcquire(SHORT)).isEmpty();
         }
     }
 
