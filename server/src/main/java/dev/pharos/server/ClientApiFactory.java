@@ -80,7 +80,9 @@ record ClientApiFactory(
                         member,
                         context.authenticator(),
                         auditLog,
-                        options().service().limits().maxTxnOps()));
+                        new AuthInterceptor.Limits(
+                                options().service().limits().maxTxnOps(),
+                                context.componentOptions().callBudget())));
     }
 
     /** Also starts the expiry of v2 keys, which other members may have written even if this one serves no v2 API. */

@@ -53,6 +53,7 @@ import dev.pharos.server.endpoint.PeerEndpoints;
 import dev.pharos.server.endpoint.ServiceContext;
 import dev.pharos.server.http.HttpRouter.Monitoring;
 import dev.pharos.server.http.exchange.RequestHandler;
+import dev.pharos.server.http.gateway.ResponseMemoryLimiter;
 import dev.pharos.server.leadership.AutoCompactionTask;
 import dev.pharos.server.leadership.CorruptionCheckScheduler;
 import dev.pharos.server.leadership.HeartbeatDelayDetector;
@@ -187,7 +188,7 @@ public final class KvServer implements AutoCloseable {
         Bootstrap bootstrap =
                 initialBootstrap.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
-        resources.register(pools.readers()::shutdownNow);
+        resources.register(pools.readerThreads()::shutdownNow);
         this.watchHub = resources.register(startWatchHub());
         // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
@@ -402,8 +403,9 @@ public final class KvServer implements AutoCloseable {
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());
-        HttpServices http =
-                new HttpServices(monitoring, services::reserveJsonMemory, authenticator::namesUser, v2, console);
+        ResponseMemoryLimiter jsonMemory =
+                (headers, bytes) -> services.reserveJsonMemory(authenticator.tenantOfGatewayCall(headers), bytes);
+        HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);
         ClientEndpoints endpoints = new ClientEndpoints(
                         componentOptions, eventLoops, connectionLimits, tls.clients(), log)
                 .open(grpc, inProcessServer, http);

@@ -22,7 +22,7 @@ final class ArchitectureTest {
             .allow("coordination")
             .allow("auth", "logging", "config", "tls", "http.exchange", "http.gateway")
             .allow("v2", "logging", "receive", "http.exchange", "http.gateway", "auth")
-            .allow("rpc", "logging", "auth", "coordination", "rpc.message")
+            .allow("rpc", "listen", "logging", "auth", "coordination", "rpc.message")
             .allow("systemd", "logging")
             .allow("warmup", "listen")
             .allow("bootstrap.discovery", "logging", "config")

@@ -16,6 +16,8 @@ import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.kvstore.validation.RequestValidator;
 import dev.pharos.kvstore.validation.TxnValidator;
+import dev.pharos.wire.budget.FairExecutor;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
@@ -32,7 +34,6 @@ import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Puts, deletes, transactions and compactions, and the views for reads. Thread-safe. */
@@ -54,8 +55,9 @@ public final class KvOperations {
     private final QuotaEnforcer quota;
     private final int maxTxnOperations;
     private final ResponseMemoryBudget answers;
-    private final Executor worker;
+    private final FairExecutor workers;
     private final Caller caller;
+    private final Tenant tenant;
 
     /**
      * The limits of requests.
@@ -65,23 +67,34 @@ public final class KvOperations {
      */
     public record KvLimits(int maxTxnOperations, ResponseMemoryBudget responseMemory) {}
 
-    /** @param worker runs reads that would block an event loop for too long */
-    public KvOperations(MemberContext member, QuotaEnforcer quota, KvLimits limits, Executor worker) {
-        this(member, quota, limits, worker, Caller.ANONYMOUS);
-    }
-
-    private KvOperations(MemberContext member, QuotaEnforcer quota, KvLimits limits, Executor worker, Caller caller) {
-        this.caller = caller;
+    /** @param workers run reads that would block an event loop for too long */
+    public KvOperations(MemberContext member, QuotaEnforcer quota, KvLimits limits, FairExecutor workers) {
         this.member = member;
         this.quota = quota;
         this.maxTxnOperations = limits.maxTxnOperations();
         this.answers = limits.responseMemory();
-        this.worker = worker;
+        this.workers = workers;
+        this.caller = Caller.ANONYMOUS;
+        this.tenant = Tenant.SERVER;
     }
 
-    /** Returns the same operations, with writes that are proposed for this caller. Reads are not authorized here. */
-    public KvOperations onBehalfOf(Caller other) {
-        return new KvOperations(member, quota, new KvLimits(maxTxnOperations, answers), worker, other);
+    private KvOperations(KvOperations shared, Caller caller, Tenant tenant) {
+        this.member = shared.member;
+        this.quota = shared.quota;
+        this.maxTxnOperations = shared.maxTxnOperations;
+        this.answers = shared.answers;
+        this.workers = shared.workers;
+        this.caller = caller;
+        this.tenant = tenant;
+    }
+
+    /**
+     * Returns the same operations, with writes that are proposed for this caller. Reads are not authorized here.
+     *
+     * @param payer is charged for the memory of the operations
+     */
+    public KvOperations onBehalfOf(Caller other, Tenant payer) {
+        return new KvOperations(this, other, payer);
     }
 
     /** The consistency of a read. */
@@ -163,7 +176,7 @@ public final class KvOperations {
 
     /** Callers in this process don't report when a response has been sent, so it only counts until it is built. */
     private MemoryReservation reservationUntilBuilt() {
-        MemoryReservation reservation = answers.reserve();
+        MemoryReservation reservation = answers.reserve(tenant);
         reservation.responseSent();
         return reservation;
     }
@@ -182,7 +195,10 @@ public final class KvOperations {
             return withMemory(
                     reservation,
                     ReadCost.bytes(request, member.store().view()),
-                    () -> propose(InternalRaftRequest.newBuilder().setPut(request), PutResponse.class));
+                    () -> quota.withLongKeys(
+                            tenant,
+                            quota.longKeyBytes(request),
+                            () -> propose(InternalRaftRequest.newBuilder().setPut(request), PutResponse.class)));
         });
     }
 
@@ -211,7 +227,8 @@ public final class KvOperations {
                     : withMemory(
                             reservationUntilBuilt(),
                             operations * BYTES_PER_OPERATION,
-                            () -> CompletableFuture.supplyAsync(() -> executeTxn(request, reservation), worker)
+                            () -> CompletableFuture.supplyAsync(
+                                            () -> executeTxn(request, reservation), workers.of(tenant))
                                     .thenCompose(answer -> answer));
         });
     }
@@ -227,7 +244,10 @@ public final class KvOperations {
         return withMemory(
                 reservation,
                 ReadCost.bytes(request, member.store().view()),
-                () -> propose(InternalRaftRequest.newBuilder().setTxn(request), TxnResponse.class));
+                () -> quota.withLongKeys(
+                        tenant,
+                        quota.longKeyBytes(request),
+                        () -> propose(InternalRaftRequest.newBuilder().setTxn(request), TxnResponse.class)));
     }
 
     private static <T> CompletionStage<T> noSpace() {
@@ -240,7 +260,7 @@ public final class KvOperations {
             CompletableFuture<Void> fresh = awaitFreshness(Freshness.of(TxnValidator.isSerializable(request)));
             return bytes <= MAX_BYTES_ON_EVENT_LOOP
                     ? fresh.thenApply(ready -> read(request))
-                    : fresh.thenApplyAsync(ready -> read(request), worker);
+                    : fresh.thenApplyAsync(ready -> read(request), workers.of(tenant));
         });
     }
 

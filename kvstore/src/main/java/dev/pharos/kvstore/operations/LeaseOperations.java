@@ -20,6 +20,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseStatus;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -34,6 +35,9 @@ public final class LeaseOperations {
     private final QuotaEnforcer quota;
     private final LeaderForwarder leader;
 
+    /** A lease without keys is open to every user, so its id must not be guessed. */
+    private final SecureRandom ids = new SecureRandom();
+
     public LeaseOperations(MemberContext member, LeaseRenewals renewals, QuotaEnforcer quota, LeaderForwarder leader) {
         this.leader = leader;
         this.member = member;
@@ -46,7 +50,7 @@ public final class LeaseOperations {
     public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request) {
         LeaseGrantRequest withId = request.getID() != 0
                 ? request
-                : request.toBuilder().setID(member.proposer().nextPositiveId()).build();
+                : request.toBuilder().setID(ids.nextLong(1, Long.MAX_VALUE)).build();
         return quota.checkLease()
                 .thenCompose(enough -> member.proposer()
                         .propose(InternalRaftRequest.newBuilder().setLeaseGrant(withId)))

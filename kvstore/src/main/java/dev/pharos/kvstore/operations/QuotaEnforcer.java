@@ -1,9 +1,14 @@
 package dev.pharos.kvstore.operations;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.model.RangeQuery;
+import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
@@ -12,11 +17,17 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Enforces the backend quota, and the share of the heap for keys and leases: rejects writes that would exceed one of
@@ -26,6 +37,10 @@ public final class QuotaEnforcer {
     private static final long PAIR_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
     private static final long MIB = 1 << 20;
+
+    /** With longer keys, a few requests could fill the index. */
+    private static final int LONG_KEY_BYTES = 256;
+
     private static final CompletionStage<Void> ENOUGH = CompletableFuture.completedFuture(null);
     private static final System.Logger LOG = System.getLogger(QuotaEnforcer.class.getName());
 
@@ -35,6 +50,15 @@ public final class QuotaEnforcer {
 
     /** Whether the reason of the alarm that is being raised has been logged. */
     private final AtomicBoolean explained = new AtomicBoolean();
+
+    /** The long keys that tenants have created through this member. The store doesn't know whose keys they are. */
+    private final Cache<Tenant, AtomicLong> createdLongKeyBytes = Caffeine.newBuilder()
+            .expireAfterWrite(Duration.ofDays(1))
+            .maximumSize(10_000)
+            .executor(Runnable::run)
+            .build();
+
+    private final AtomicLong proposedLongKeyBytes = new AtomicLong();
 
     /**
      * Creates the enforcer of one member.
@@ -94,7 +118,53 @@ public final class QuotaEnforcer {
     }
 
     private boolean hasMemory() {
-        return member.store().indexBytes() + member.applied().leases().heapBytes() < heapShareBytes;
+        return freeHeapBytes() > 0;
+    }
+
+    private long freeHeapBytes() {
+        return heapShareBytes
+                - member.store().indexBytes()
+                - member.applied().leases().heapBytes();
+    }
+
+    /** Returns the length of the key if it is long and new, and otherwise 0. */
+    long longKeyBytes(PutRequest request) {
+        if (request.getKey().size() <= LONG_KEY_BYTES) {
+            return 0;
+        }
+        RangeQuery query = RangeQuery.of(KeyRange.single(Bytes.fromByteString(request.getKey())));
+        boolean exists = member.store()
+                        .view()
+                        .range(query.withContent(Content.COUNT_ONLY))
+                        .count()
+                > 0;
+        return exists ? 0 : request.getKey().size();
+    }
+
+    long longKeyBytes(TxnRequest request) {
+        return sumOfPuts(request, this::longKeyBytes);
+    }
+
+    /**
+     * Runs a write that creates long keys, unless that could raise the alarm for all: the last quarter of the memory is
+     * closed to a tenant whose long keys are more than a quarter of what is free.
+     */
+    <T> CompletionStage<T> withLongKeys(Tenant tenant, long bytes, Supplier<CompletionStage<T>> write) {
+        if (bytes == 0) {
+            return write.get();
+        }
+        AtomicLong created = createdLongKeyBytes.get(tenant, first -> new AtomicLong());
+        long free = freeHeapBytes() - proposedLongKeyBytes.get() - bytes;
+        if (free < heapShareBytes / 4 && created.get() + bytes > free / 4) {
+            throw new RequestRejectedException(
+                    EtcdError.NO_SPACE,
+                    "the memory for keys is nearly full, and " + tenant + " has used its share for keys above "
+                            + LONG_KEY_BYTES + " bytes; use shorter keys, delete some, or raise PHAROS_HEAP");
+        }
+        CompletionStage<T> result = write.get();
+        created.addAndGet(bytes);
+        proposedLongKeyBytes.addAndGet(bytes);
+        return result.whenComplete((response, failure) -> proposedLongKeyBytes.addAndGet(-bytes));
     }
 
     private CompletionStage<Void> check(long cost) {
@@ -150,18 +220,23 @@ public final class QuotaEnforcer {
     }
 
     private static long cost(TxnRequest request) {
-        return Math.max(cost(request.getSuccessList()), cost(request.getFailureList()));
+        return sumOfPuts(request, QuotaEnforcer::cost);
     }
 
-    private static long cost(List<RequestOp> operations) {
-        long cost = 0;
+    /** Returns the sum for the more expensive branch. */
+    private static long sumOfPuts(TxnRequest request, ToLongFunction<PutRequest> cost) {
+        return Math.max(sumOfPuts(request.getSuccessList(), cost), sumOfPuts(request.getFailureList(), cost));
+    }
+
+    private static long sumOfPuts(List<RequestOp> operations, ToLongFunction<PutRequest> cost) {
+        long sum = 0;
         for (RequestOp operation : operations) {
             if (operation.hasRequestPut()) {
-                cost += cost(operation.getRequestPut());
+                sum += cost.applyAsLong(operation.getRequestPut());
             } else if (operation.hasRequestTxn()) {
-                cost += cost(operation.getRequestTxn());
+                sum += sumOfPuts(operation.getRequestTxn(), cost);
             }
         }
-        return cost;
+        return sum;
     }
 }

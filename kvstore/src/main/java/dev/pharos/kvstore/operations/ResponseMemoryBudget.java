@@ -1,13 +1,15 @@
 package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.kvstore.proposal.ByteBudget;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the heap memory of responses that are built as a whole: sorted ranges, and the pairs that transactions and
- * deletes return. If there is no room for a response, the request is rejected before anything is read. Thread-safe.
+ * deletes return. If a tenant's share has no room for a response, the request is rejected before anything is read. Thread-safe.
  */
 public final class ResponseMemoryBudget {
     /** Responses up to this size have their own share, so that large ones can't block them. */
@@ -15,23 +17,25 @@ public final class ResponseMemoryBudget {
 
     private static final int SHARE_OF_SMALL = 8;
 
-    private final ByteBudget large;
-    private final ByteBudget small;
+    private final long maxBytes;
+    private final FairBudget large;
+    private final FairBudget small;
 
-    /** @param capacityBytes also the maximum size of a single response */
-    public ResponseMemoryBudget(long capacityBytes) {
-        this.large = new ByteBudget(capacityBytes);
-        this.small = new ByteBudget(capacityBytes / SHARE_OF_SMALL);
+    /** @param maxBytes the size of the largest response; a seventh more is kept for other tenants */
+    public ResponseMemoryBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+        this.large = new FairBudget(maxBytes + maxBytes / 7 + 1);
+        this.small = new FairBudget(maxBytes / SHARE_OF_SMALL);
     }
 
     /** Creates a reservation for one response; it holds no memory yet. */
-    public MemoryReservation reserve() {
-        return new MemoryReservation();
+    public MemoryReservation reserve(Tenant tenant) {
+        return new MemoryReservation(tenant);
     }
 
     /** Returns the memory that all responses hold. */
     public long usedBytes() {
-        return large.used() + small.used();
+        return large.usedBytes() + small.usedBytes();
     }
 
     /**
@@ -39,31 +43,44 @@ public final class ResponseMemoryBudget {
      * a client cancels a call, the response still uses memory while it is being built.
      */
     public final class MemoryReservation {
-        private @Nullable ByteBudget from;
-        private long bytes;
+        private final Tenant tenant;
+        private @Nullable Account account;
         private boolean built;
         private boolean sent;
 
-        private MemoryReservation() {}
+        private MemoryReservation(Tenant tenant) {
+            this.tenant = tenant;
+        }
+
+        public Tenant tenant() {
+            return tenant;
+        }
 
         /**
-         * Reserves the memory, once, before the response is built. Call {@link #built} afterwards in any case.
+         * Reserves the memory, once, before the response is built. Call {@link #responseBuilt} afterwards in any case.
          *
          * @throws RequestRejectedException REQUEST_TOO_LARGE if the response can never fit, TOO_MANY_REQUESTS if there
          *     is not enough room now
          */
-        public synchronized void acquire(long wanted) {
-            if (wanted > large.capacity()) {
-                throw ReadCost.tooLarge(wanted, large.capacity());
+        public void acquire(long wanted) {
+            if (wanted > maxBytes) {
+                throw ReadCost.tooLarge(wanted, maxBytes);
             }
-            if (wanted <= SMALL_BYTES && small.tryAcquire(wanted)) {
-                from = small;
-            } else if (large.tryAcquire(wanted)) {
-                from = large;
-            } else {
-                throw new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS);
+            if (!tryAcquire(wanted)) {
+                throw new RequestRejectedException(
+                        EtcdError.TOO_MANY_REQUESTS,
+                        "the unsent responses for " + tenant + " fill its share of the memory");
             }
-            bytes = wanted;
+        }
+
+        /** Like {@link #acquire}, but returns whether there was room. */
+        public synchronized boolean tryAcquire(long wanted) {
+            return (wanted <= SMALL_BYTES && tryCharge(small, wanted)) || tryCharge(large, wanted);
+        }
+
+        private boolean tryCharge(FairBudget budget, long bytes) {
+            account = budget.open(tenant);
+            return account.tryCharge(bytes);
         }
 
         /** The response is built, or it has failed. */
@@ -79,9 +96,8 @@ public final class ResponseMemoryBudget {
         }
 
         private void releaseIfDone() {
-            if (built && sent && from != null) {
-                from.release(bytes);
-                from = null;
+            if (built && sent && account != null) {
+                account.close();
             }
         }
     }

@@ -25,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -50,7 +51,7 @@ public final class Proposer {
     private final RaftNode<AppliedResult> node;
     private final RequestIdGenerator ids;
     private final Limits limits;
-    private final ByteBudget budget;
+    private final AtomicLong pendingBytes = new AtomicLong();
     private final ScheduledExecutorService timer;
     private final LongAdder pending = new LongAdder();
     private final Runnable wakeLoop;
@@ -91,7 +92,7 @@ public final class Proposer {
         this.wakeLoop = node::wakeLoop;
         this.ids = ids;
         this.limits = limits;
-        this.budget = new ByteBudget(limits.maxPendingBytes());
+
         this.timer = timer;
     }
 
@@ -179,7 +180,8 @@ public final class Proposer {
             return rejected(EtcdError.REQUEST_TOO_LARGE);
         }
         long cost = bytes.length + OVERHEAD_BYTES;
-        if (!budget.tryAcquire(cost)) {
+        if (pendingBytes.addAndGet(cost) > limits.maxPendingBytes()) {
+            pendingBytes.addAndGet(-cost);
             return rejected(EtcdError.TOO_MANY_REQUESTS);
         }
         Payload command = Payload.wrap(bytes);
@@ -187,7 +189,7 @@ public final class Proposer {
                 term == ANY_TERM ? () -> proposeBatched(id, command) : () -> node.proposeInTerm(term, id, command);
         Attempt attempt = new Attempt(offer, term);
         return await(attempt).whenComplete((appliedResult, failure) -> {
-            budget.release(cost);
+            pendingBytes.addAndGet(-cost);
             long nanos = System.nanoTime() - attempt.startNanos;
             if (failure == null) {
                 callbacks.listener().applied(kind, nanos);
@@ -227,11 +229,6 @@ public final class Proposer {
                 callbacks.onFailed().run();
             }
         });
-    }
-
-    /** Returns a unique id for a new object, such as a lease. */
-    public long nextPositiveId() {
-        return ids.nextPositiveId();
     }
 
     public long pending() {

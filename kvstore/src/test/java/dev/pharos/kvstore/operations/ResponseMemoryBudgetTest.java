@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.wire.budget.Tenant;
 import org.junit.jupiter.api.Test;
 
 class ResponseMemoryBudgetTest {
@@ -51,8 +52,18 @@ class ResponseMemoryBudgetTest {
                 .isInstanceOf(RequestRejectedException.class);
     }
 
+    @Test
+    void the_largest_response_leaves_room_for_another_tenant() {
+        taking(10 * MIB);
+
+        assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(10 * MIB))
+                .isFalse();
+        assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(MIB))
+                .isTrue();
+    }
+
     private MemoryReservation taking(long bytes) {
-        MemoryReservation reservation = budget.reserve();
+        MemoryReservation reservation = budget.reserve(Tenant.SERVER);
         reservation.acquire(bytes);
         return reservation;
     }

@@ -10,12 +10,17 @@ import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.WatchLimits;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.WatchCancelReason;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class WatchCreateRulesTest {
@@ -228,7 +233,7 @@ class WatchCreateRulesTest {
     @Test
     void watchers_above_the_limit_are_rejected() {
         WatchEngineHarness small =
-                new WatchEngineHarness(WatchHubOptions.defaults().withLimits(new WatchLimits(10, 2, 3, 10, 1000)));
+                new WatchEngineHarness(WatchHubOptions.defaults().withLimits(new WatchLimits(10, 2, 3, 10)));
         Client one = small.client();
         Client other = small.client();
         one.create(key("a"));
@@ -243,19 +248,26 @@ class WatchCreateRulesTest {
     }
 
     @Test
-    void watchers_above_the_limit_of_key_bytes_are_rejected() {
-        WatchEngineHarness small =
-                new WatchEngineHarness(WatchHubOptions.defaults().withLimits(new WatchLimits(10, 10, 10, 10, 100)));
-        Client one = small.client();
-        one.create(key("a".repeat(60)));
-        one.create(key("a".repeat(60)));
-        one.create(key("b".repeat(60)));
-        assertRefused(one.sink.take().get(2), "etcdserver: too many watchers on the member");
+    void watchers_beyond_the_share_of_their_tenant_are_rejected() {
+        FairBudget budget = new FairBudget(10_000);
+        Function<String, Client> clientOf = user -> bench
+        .new Client(
+                RecordingSink.open(),
+                new WatchStreamOptions(LeaderRequirement.NOT_NEEDED, budget.open(new Tenant(Tenant.Kind.USER, user))));
+        Client greedy = clientOf.apply("greedy");
+        greedy.create(key("a".repeat(4000)));
+        greedy.create(key("a".repeat(4000)));
+        greedy.create(key("b".repeat(4000)));
+        assertRefused(greedy.sink.take().get(2), "etcdserver: too many watchers for the share of user \"greedy\"");
 
-        one.cancel(0);
-        one.cancel(1);
-        one.create(key("b".repeat(60)));
-        assertThat(one.sink.take()).last().matches(WatchResponse::getCreated);
+        Client modest = clientOf.apply("modest");
+        modest.create(key("c".repeat(1000)));
+        assertThat(modest.sink.take()).singleElement().matches(response -> !response.getCanceled());
+
+        greedy.cancel(0);
+        greedy.cancel(1);
+        modest.cancel(0);
+        assertThat(budget.usedBytes()).isZero();
     }
 
     @Test

@@ -63,8 +63,12 @@ final class WatchEngineHarness {
         final WatchStreamState stream;
 
         Client(RecordingSink sink) {
+            this(sink, WatchStreamOptions.defaults());
+        }
+
+        Client(RecordingSink sink, WatchStreamOptions options) {
             this.sink = sink;
-            this.stream = engine.open(sink, WatchStreamOptions.defaults(), now);
+            this.stream = engine.open(sink, options, now);
         }
 
         void create(WatchSpec spec) {

@@ -16,6 +16,7 @@ import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.wire.budget.FairBudget;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.time.Duration;
@@ -130,7 +131,8 @@ class WatchHubTest {
         try (WatchHub hub = start(history, WatchHubOptions.defaults())) {
             RecordingSink needs = RecordingSink.open();
             RecordingSink needsNot = RecordingSink.open();
-            WatchStreamHandle one = hub.openStream(needs, new WatchStreamOptions(LeaderRequirement.NEEDED));
+            WatchStreamHandle one =
+                    hub.openStream(needs, new WatchStreamOptions(LeaderRequirement.NEEDED, FairBudget.unlimited()));
             WatchStreamHandle other = hub.openStream(needsNot, WatchStreamOptions.defaults());
             hub.leaderLost();
             await(() -> needs.end().isPresent());
@@ -145,7 +147,7 @@ class WatchHubTest {
 
     @Test
     void streams_above_the_limit_are_rejected_until_one_is_closed() {
-        WatchHubOptions options = WatchHubOptions.defaults().withLimits(new WatchLimits(1, 10, 10, 10, 1000));
+        WatchHubOptions options = WatchHubOptions.defaults().withLimits(new WatchLimits(1, 10, 10, 10));
         try (WatchHub hub = start(history, options)) {
             WatchStreamHandle first = hub.openStream(RecordingSink.open(), WatchStreamOptions.defaults());
             assertThatThrownBy(() -> hub.openStream(RecordingSink.open(), WatchStreamOptions.defaults()))
@@ -159,7 +161,7 @@ class WatchHubTest {
 
     @Test
     void requests_above_the_limit_are_rejected_while_the_connection_is_full() {
-        WatchHubOptions options = WatchHubOptions.defaults().withLimits(new WatchLimits(1, 1000, 1000, 5, 100_000));
+        WatchHubOptions options = WatchHubOptions.defaults().withLimits(new WatchLimits(1, 1000, 1000, 5));
         try (WatchHub hub = start(history, options)) {
             RecordingSink sink = RecordingSink.full();
             WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());

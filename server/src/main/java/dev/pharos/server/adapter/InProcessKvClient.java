@@ -16,7 +16,9 @@ import dev.pharos.kvstore.watch.protocol.WatchMessage;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.server.coordination.LocalKvClient;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
@@ -42,11 +44,14 @@ public final class InProcessKvClient implements LocalKvClient {
     private final LeaseOperations leases;
     private final WatchHub hub;
     private final Caller caller;
+    private final Account memory;
 
     /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
-    public InProcessKvClient(KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials) {
+    public InProcessKvClient(
+            KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials, Account memory) {
+        this.memory = memory;
         this.caller = fixUser(credentials, kv.member().auth());
-        this.kv = kv.onBehalfOf(caller);
+        this.kv = kv.onBehalfOf(caller, memory.tenant());
         this.leases = leases;
         this.hub = hub;
     }
@@ -107,7 +112,8 @@ public final class InProcessKvClient implements LocalKvClient {
     public OpenWatch watch(KeyRange range, long startRevision, Watcher watcher) {
         WatchEventForwarder forwarder =
                 new WatchEventForwarder(watcher, () -> authorizer().require(Access.READ, range));
-        WatchStreamHandle stream = hub.openStream(forwarder, WatchStreamOptions.defaults());
+        WatchStreamHandle stream =
+                hub.openStream(forwarder, new WatchStreamOptions(LeaderRequirement.NOT_NEEDED, memory));
         stream.create(new WatchSpec(0, range, startRevision, Set.of()));
         return () -> {
             forwarder.canceled.set(true);

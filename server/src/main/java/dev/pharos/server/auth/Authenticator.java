@@ -15,6 +15,9 @@ import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.logging.LogThrottle;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.tls.CertificateNames;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
@@ -30,7 +33,6 @@ import java.time.Clock;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +45,12 @@ public final class Authenticator implements AutoCloseable {
             Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
-    /** Memory for the logins in progress, also those whose clients have given up: more than 10,000 usual ones. */
-    private static final int MAX_LOGIN_BYTES = 24 << 20;
+    /** Memory for the logins in progress, also those whose clients have given up: 10,000 from one address. */
+    private static final int MAX_LOGIN_BYTES = 32 << 20;
 
     private static final int LOGIN_OVERHEAD_BYTES = 2048;
 
-    private final Semaphore loginBytes = new Semaphore(MAX_LOGIN_BYTES);
+    private final FairBudget loginMemory = new FairBudget(MAX_LOGIN_BYTES);
     private final MemberContext member;
     private final TokenProvider tokens;
     private final PasswordVerifier passwords;
@@ -82,14 +84,23 @@ public final class Authenticator implements AutoCloseable {
 
     /** Reads the credentials of a call. Calls of the JSON gateway have no TLS session, so only their token counts. */
     public ClientCredentials credentialsOf(Attributes connection, Metadata headers) {
-        String token = Objects.requireNonNullElse(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION), "");
         SocketAddress remote = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         String forwarded = remote instanceof InProcessSocketAddress ? headers.get(JsonGateway.CLIENT_ADDRESS) : null;
         // A proxy sends this header so that its callers don't get the permissions of its certificate.
         return credentials(
-                token,
+                tokenOf(headers),
                 headers.containsKey(PROXIED) ? null : connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
                 () -> forwarded != null ? forwarded : JsonGateway.addressText(remote));
+    }
+
+    private static String tokenOf(Metadata headers) {
+        return Objects.requireNonNullElse(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION), "");
+    }
+
+    /** Returns who is charged for the call that the JSON gateway makes with these headers. */
+    public Tenant tenantOfGatewayCall(Metadata headers) {
+        return credentials(tokenOf(headers), null, () -> String.valueOf(headers.get(JsonGateway.CLIENT_ADDRESS)))
+                .tenant(member.auth());
     }
 
     /** Reads the credentials of an HTTP request. Its header {@code Authorization} takes the place of the token. */
@@ -125,24 +136,25 @@ public final class Authenticator implements AutoCloseable {
         AuthOperations.requireSmall(request);
         String name = request.getName();
         ByteString password = PasswordHashes.truncate(request.getPasswordBytes());
-        int bytes = reserveLogin(name);
+        Account memory = reserveLogin(name, address);
         return member.reads()
                 .confirm()
                 .thenCompose(
                         confirmed -> logIn(new PasswordVerifier.Attempt(address, name, password, passwordHashOf(name))))
-                .whenComplete((token, failure) -> loginBytes.release(bytes))
+                .whenComplete((token, failure) -> memory.close())
                 .thenApply(token -> AuthenticateResponse.newBuilder()
                         .setHeader(member.header())
                         .setToken(token)
                         .build());
     }
 
-    private int reserveLogin(String name) {
-        int bytes = LOGIN_OVERHEAD_BYTES + 2 * name.length();
-        if (!loginBytes.tryAcquire(bytes)) {
-            throw new RequestRejectedException(EtcdError.TOO_MANY_REQUESTS, "too many logins are in progress");
+    private Account reserveLogin(String name, String address) {
+        Account memory = loginMemory.open(new Tenant(Tenant.Kind.ADDRESS, address));
+        if (!memory.tryCharge(LOGIN_OVERHEAD_BYTES + 2L * name.length())) {
+            throw new RequestRejectedException(
+                    EtcdError.TOO_MANY_REQUESTS, "too many logins from " + address + " are in progress");
         }
-        return bytes;
+        return memory;
     }
 
     /**
@@ -152,9 +164,9 @@ public final class Authenticator implements AutoCloseable {
      */
     public CompletionStage<Boolean> checkPassword(String name, ByteString password, ByteString hash, String address) {
         var attempt = new PasswordVerifier.Attempt(address, name, PasswordHashes.truncate(password), hash);
-        int bytes = reserveLogin(name);
+        Account memory = reserveLogin(name, address);
         return passwords.verify(attempt).whenComplete((isRight, failure) -> {
-            loginBytes.release(bytes);
+            memory.close();
             if (failure == null && !isRight) {
                 logFailure(attempt);
             }

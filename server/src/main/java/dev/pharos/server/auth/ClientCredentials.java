@@ -4,6 +4,7 @@ import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Context;
 import java.util.Objects;
@@ -46,6 +47,17 @@ public final class ClientCredentials implements Caller {
                     .orElseThrow(() -> new RequestRejectedException(EtcdError.INVALID_AUTH_TOKEN));
         }
         return commonName.isEmpty() ? AuthInfo.ANONYMOUS : new AuthInfo(commonName, state.revision());
+    }
+
+    /** Returns who is charged for the call: its user, or else its address. */
+    public Tenant tenant(AuthState state) {
+        if (!state.isEnabled()) {
+            return new Tenant(Tenant.Kind.ADDRESS, address());
+        }
+        String user = token.isEmpty()
+                ? commonName
+                : tokens.verify(token, state).map(AuthInfo::user).orElse("");
+        return user.isEmpty() ? new Tenant(Tenant.Kind.ANONYMOUS, address()) : new Tenant(Tenant.Kind.USER, user);
     }
 
     /** The auth token; empty if there is none. */

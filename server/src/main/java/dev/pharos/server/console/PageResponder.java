@@ -12,6 +12,7 @@ import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.QueryParameters;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.logging.AuditLog;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import java.util.LinkedHashMap;
@@ -129,8 +130,10 @@ final class PageResponder implements AutoCloseable {
             HttpServerExchange exchange, CompletionStage<Caller> identified, RenderQueue queue, Answer answer) {
         long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes();
         CompletionStage<?> unused = identified
-                .thenAccept(caller ->
-                        queue.submit(Viewer.of(member, caller).user(), bytes, () -> answer(exchange, caller, answer)))
+                .thenAccept(caller -> queue.submit(
+                        Tenant.of(Viewer.of(member, caller).user(), exchange.remoteAddress()),
+                        bytes,
+                        () -> answer(exchange, caller, answer)))
                 .exceptionally(failure -> {
                     refuse(exchange, "", CompletionCause.of(failure));
                     return null;

@@ -2,6 +2,8 @@ package dev.pharos.server.console;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.backend.BackendClosedException;
@@ -13,6 +15,9 @@ import dev.pharos.server.console.page.PageRenderer;
 import dev.pharos.server.console.page.Viewer;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.lang.management.ManagementFactory;
@@ -20,6 +25,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +34,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +45,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A stream carries states, not changes: it gets the whole page when that differs from the last one it got. So a slow
  * browser or a burst of writes only skips states, and nothing is queued. Browsers of one user on the same page share
- * one rendering, and all renderings together get a twentieth of a processor.
+ * one rendering, and all renderings together get a twentieth of a processor, of which each tenant has a share.
  */
 final class PageStreams implements AutoCloseable {
     static final String CONTENT_TYPE = "text/event-stream";
 
     private static final System.Logger LOG = System.getLogger(PageStreams.class.getName());
-    private static final int MAX_STREAMS = 4000;
+    /** The memory of all streams. One tenant gets enough for 4,000 with ordinary requests. */
+    private static final long MAX_STREAMS_BYTES = 24 << 20;
+
+    private static final long MIN_STREAM_BYTES = 4096;
     private static final long MAX_FIRST_UPDATE_BYTES = 1 << 20;
     private static final Duration PING_INTERVAL = Duration.ofSeconds(5);
     private static final ByteString PING = event("ping", new JsonObjectBuilder());
@@ -55,17 +64,21 @@ final class PageStreams implements AutoCloseable {
     /** Leases and members change without a new revision. */
     private static final long IDLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Limits all streams together to 250 messages a second. */
+    /** Limits the streams of a tenant to 250 messages a second. */
     private static final long INTERVAL_NANOS_PER_STREAM = TimeUnit.MILLISECONDS.toNanos(4);
 
     private static final int CPU_SHARE_DIVISOR = 20;
     private static final long MAX_CPU_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** What others have written can make a page expensive. The tenant's other pages then wait for seconds only. */
+    private static final long MAX_CPU_DEBT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final MemberContext member;
     private final PageRenderer pages;
     private final ResponseSender sender;
     private final boolean allowsChanges;
-    private final Semaphore freeStreams = new Semaphore(MAX_STREAMS);
+    private final FairBudget memory = new FairBudget(MAX_STREAMS_BYTES);
+    private final Multiset<Tenant> openStreams = ConcurrentHashMultiset.create();
     private final Map<Subject, Feed> feeds = new ConcurrentHashMap<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("console-streams", true));
@@ -84,8 +97,8 @@ final class PageStreams implements AutoCloseable {
     private final AtomicBoolean isTicking = new AtomicBoolean();
     private volatile boolean isEnded;
 
-    /** The processor time that renderings may use now. Owned by the thread, like the field below. */
-    private long cpuCreditNanos = MAX_CPU_CREDIT_NANOS;
+    /** The processor time that tenants may use now, unless it is the maximum. Owned by the thread, like the next field. */
+    private final Map<Tenant, Long> cpuCreditNanos = new HashMap<>();
 
     private long lastTickNanos = System.nanoTime();
 
@@ -113,7 +126,7 @@ final class PageStreams implements AutoCloseable {
                 .with("user", viewer.user())
                 .with("isRoot", viewer.isRoot())
                 .with("allowsChanges", allowsChanges)
-                .with("openPages", MAX_STREAMS - freeStreams.availablePermits());
+                .with("openPages", openStreams.size());
         ByteString pageEvent = event("page", page);
         CRC32 checksum = new CRC32();
         checksum.update(pageEvent.asReadOnlyByteBuffer());
@@ -136,15 +149,22 @@ final class PageStreams implements AutoCloseable {
     /** Refreshes the feeds that are due, those that have waited longest first, while there is processor time. */
     private void tick() {
         long now = System.nanoTime();
-        cpuCreditNanos = Math.min(MAX_CPU_CREDIT_NANOS, cpuCreditNanos + (now - lastTickNanos) / CPU_SHARE_DIVISOR);
+        long earnedNanos = (now - lastTickNanos) / CPU_SHARE_DIVISOR / Math.max(1, cpuCreditNanos.size());
+        cpuCreditNanos.replaceAll((tenant, credit) -> credit + earnedNanos);
+        cpuCreditNanos.values().removeIf(credit -> credit >= MAX_CPU_CREDIT_NANOS);
         lastTickNanos = now;
         try {
             List<Feed> due = feeds.values().stream()
                     .filter(feed -> feed.isDue(now))
                     .sorted(Comparator.comparingLong(feed -> feed.refreshedNanos - now))
                     .toList();
-            for (int i = 0; i < due.size() && cpuCreditNanos > 0; i++) {
-                cpuCreditNanos -= due.get(i).refresh();
+            for (Feed feed : due) {
+                Tenant payer = feed.tenants()
+                        .max(Comparator.comparingLong(this::cpuCreditOf))
+                        .orElse(Tenant.SERVER);
+                if (cpuCreditOf(payer) > 0) {
+                    cpuCreditNanos.put(payer, Math.max(-MAX_CPU_DEBT_NANOS, cpuCreditOf(payer) - feed.refresh()));
+                }
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
@@ -152,6 +172,10 @@ final class PageStreams implements AutoCloseable {
             isTicking.set(false);
             scheduleTick();
         }
+    }
+
+    private long cpuCreditOf(Tenant tenant) {
+        return cpuCreditNanos.getOrDefault(tenant, MAX_CPU_CREDIT_NANOS);
     }
 
     void endAll() {
@@ -177,10 +201,15 @@ final class PageStreams implements AutoCloseable {
             this.subject = subject;
         }
 
+        Stream<Tenant> tenants() {
+            return subscribers.stream().map(subscriber -> subscriber.account.tenant());
+        }
+
         /** An expensive page gets at most half of the share, so that the others stay current. */
         boolean isDue(long now) {
             long interval = member.store().revision() == revision ? IDLE_INTERVAL_NANOS : MIN_INTERVAL_NANOS;
-            long forStreams = INTERVAL_NANOS_PER_STREAM * (MAX_STREAMS - freeStreams.availablePermits());
+            long forStreams = INTERVAL_NANOS_PER_STREAM
+                    * tenants().mapToInt(openStreams::count).min().orElse(0);
             return now - refreshedNanos >= Math.max(interval, Math.max(forStreams, 2 * CPU_SHARE_DIVISOR * costNanos));
         }
 
@@ -222,6 +251,7 @@ final class PageStreams implements AutoCloseable {
     final class Subscriber implements ExchangeListener {
         private final HttpServerExchange exchange;
         private volatile Caller caller = Caller.ANONYMOUS;
+        private volatile Account account = memory.open(Tenant.SERVER);
         private @Nullable Subject subscribed;
         private boolean isOver;
         private boolean isWriting;
@@ -254,11 +284,14 @@ final class PageStreams implements AutoCloseable {
         }
 
         private void subscribe(Subject subject, Update first) {
-            if (isOver || !freeStreams.tryAcquire()) {
+            account = memory.open(Tenant.of(subject.user(), exchange.remoteAddress()));
+            if (isOver || !account.tryCharge(Math.max(MIN_STREAM_BYTES, exchange.headBytes()))) {
                 exchange.respond(ResponseSender.error(new PageException(
-                        503, "this member has " + MAX_STREAMS + " open pages already; use another one")));
+                        503,
+                        account.tenant() + " has too many open pages on this member; close some, or use another one")));
                 return;
             }
+            openStreams.add(account.tenant());
             subscribed = subject;
             feeds.compute(subject, (same, feed) -> {
                 Feed joined = feed == null ? new Feed(subject) : feed;
@@ -354,7 +387,8 @@ final class PageStreams implements AutoCloseable {
                     feed.subscribers.remove(this);
                     return feed.subscribers.isEmpty() ? null : feed;
                 });
-                freeStreams.release();
+                openStreams.remove(account.tenant());
+                account.close();
                 exchange.endResponse();
             }
         }

@@ -1,6 +1,9 @@
 package dev.pharos.server.console;
 
 import dev.pharos.server.console.page.PageException;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Map;
 import java.util.Objects;
@@ -11,15 +14,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs renderings on a few threads. Users take turns, and the memory of waiting requests is limited. Thread-safe. */
+/** Runs renderings on a few threads. Tenants take turns, and the memory of waiting requests is limited. Thread-safe. */
 final class RenderQueue implements AutoCloseable {
     private static final long MAX_WAITING_BYTES = 8L << 20;
 
-    private final PerUserMemoryBudget waiting = new PerUserMemoryBudget(MAX_WAITING_BYTES);
+    private final FairBudget waiting = new FairBudget(MAX_WAITING_BYTES);
     private final ThreadPoolExecutor threads;
 
-    /** The last task of each user. Only its first one is in the threads' queue. */
-    private final Map<String, CompletableFuture<?>> lastTasks = new ConcurrentHashMap<>();
+    /** The last task of each tenant. Only its first one is in the threads' queue. */
+    private final Map<Tenant, CompletableFuture<?>> lastTasks = new ConcurrentHashMap<>();
 
     RenderQueue(String name, int threadCount) {
         this.threads = new ThreadPoolExecutor(
@@ -35,22 +38,22 @@ final class RenderQueue implements AutoCloseable {
     /**
      * Queues a task.
      *
-     * @param user empty without authentication
      * @param bytes the memory that the task holds on to
      * @throws PageException if too much is waiting
      */
-    void submit(String user, long bytes, Runnable task) {
-        if (!waiting.tryAcquire(user, bytes)) {
+    void submit(Tenant tenant, long bytes, Runnable task) {
+        Account memory = waiting.open(tenant);
+        if (!memory.tryCharge(bytes)) {
             throw new PageException(503, "the console is busy; try again");
         }
         CompletableFuture<Void> finished = new CompletableFuture<>();
-        CompletableFuture<?> previous = user.isEmpty() ? null : lastTasks.put(user, finished);
+        CompletableFuture<?> previous = lastTasks.put(tenant, finished);
         Future<?> unused = Objects.requireNonNullElse(previous, CompletableFuture.completedFuture(null))
                 .thenRunAsync(task, threads)
                 .whenComplete((done, failure) -> {
-                    waiting.release(user, bytes);
-                    lastTasks.remove(user, finished);
-                    // After the close, the rest of the user's tasks is dropped.
+                    memory.close();
+                    lastTasks.remove(tenant, finished);
+                    // After the close, the rest of the tenant's tasks is dropped.
                     if (!threads.isShutdown()) {
                         finished.complete(null);
                     }

@@ -6,6 +6,9 @@ import dev.pharos.server.console.page.JsonObjectBuilder;
 import dev.pharos.server.console.page.PageException;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,10 +21,10 @@ import java.util.concurrent.Future;
 final class ResponseSender {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-    private final PerUserMemoryBudget budget;
+    private final FairBudget budget;
 
     ResponseSender(long budgetBytes) {
-        this.budget = new PerUserMemoryBudget(budgetBytes);
+        this.budget = new FairBudget(budgetBytes);
     }
 
     static CompleteHttpResponse error(PageException failure) {
@@ -49,13 +52,14 @@ final class ResponseSender {
      * @return what to run when the write is over; empty if the budget is used up
      */
     Optional<Runnable> reserve(HttpServerExchange exchange, String user, int bytes, Runnable onTimeout) {
-        if (!budget.tryAcquire(user, bytes)) {
+        Account memory = budget.open(Tenant.of(user, exchange.remoteAddress()));
+        if (!memory.tryCharge(bytes)) {
             return Optional.empty();
         }
         Future<?> timeout = exchange.schedule(onTimeout, READ_TIMEOUT);
         return Optional.of(() -> {
             timeout.cancel(false);
-            budget.release(user, bytes);
+            memory.close();
         });
     }
 }

@@ -10,7 +10,6 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Reports the current leader of an election, then every value that it proclaims and every later leader. All steps run
  * in one synchronization context, so the fields need no lock.
  *
- * <p>The memory for a slow observer is bounded: when too many responses wait, the watch is closed, and it is opened
- * again after the last of them is sent.
+ * <p>Nothing is kept for a slow observer: its watch is closed, and opened again at the first value that it has missed.
  */
 public final class LeaderObservation implements AutoCloseable {
-    private static final int MAX_PENDING_RESPONSES = 64;
 
     private final LocalKvClient client;
     private final LockQueueKeys keys;
     private final LeaderObserver observer;
     private final SynchronizationContext syncContext = new SynchronizationContext((thread, bug) -> fail(bug));
 
-    private final ArrayDeque<LeaderResponse> pending = new ArrayDeque<>();
-    /** The step that continues when all pending responses are sent; null while the observation isn't paused. */
+    /** The step that continues when the observer is ready; null while the observation isn't paused. */
     private @Nullable Runnable resumeStep;
 
     private LocalKvClient.@Nullable OpenWatch watch;
@@ -53,7 +49,13 @@ public final class LeaderObservation implements AutoCloseable {
 
     /** Continues when the observer is ready again. */
     public void resume() {
-        syncContext.execute(this::send);
+        syncContext.execute(() -> {
+            Runnable step = resumeStep;
+            resumeStep = null;
+            if (!closed && step != null) {
+                step.run();
+            }
+        });
     }
 
     @Override
@@ -78,9 +80,9 @@ public final class LeaderObservation implements AutoCloseable {
             openWatch(keys.range(), header.getRevision() + 1, this::onFirstLeader);
         } else {
             KeyValue leader = response.getKvs(0);
-            enqueue(leader, header);
-            watchLeader(leader.getKey(), header.getRevision() + 1);
-            send();
+            if (send(leader)) {
+                watchLeader(leader.getKey(), header.getRevision() + 1);
+            }
         }
     }
 
@@ -92,19 +94,15 @@ public final class LeaderObservation implements AutoCloseable {
         for (Event event : events) {
             if (event.getType() == Event.EventType.PUT) {
                 closeWatch();
-                enqueue(event.getKv(), headerOf(event.getKv()));
-                watchLeader(event.getKv().getKey(), event.getKv().getModRevision() + 1);
-                send();
+                if (send(event.getKv())) {
+                    watchLeader(event.getKv().getKey(), event.getKv().getModRevision() + 1);
+                }
                 return;
             }
         }
     }
 
     private void watchLeader(ByteString key, long fromRevision) {
-        if (pending.size() >= MAX_PENDING_RESPONSES) {
-            resumeStep = () -> watchLeader(key, fromRevision);
-            return;
-        }
         openWatch(KeyRange.single(Bytes.fromByteString(key)), fromRevision, this::onLeaderEvents);
     }
 
@@ -112,24 +110,12 @@ public final class LeaderObservation implements AutoCloseable {
         for (Event event : events) {
             if (event.getType() == Event.EventType.DELETE) {
                 closeWatch();
-                readLeaderWhenSent();
-                break;
+                readLeader();
+                return;
             }
-            enqueue(event.getKv(), headerOf(event.getKv()));
-            if (pending.size() >= MAX_PENDING_RESPONSES) {
-                closeWatch();
-                watchLeader(event.getKv().getKey(), event.getKv().getModRevision() + 1);
-                break;
+            if (!send(event.getKv())) {
+                return;
             }
-        }
-        send();
-    }
-
-    private void readLeaderWhenSent() {
-        if (pending.size() >= MAX_PENDING_RESPONSES) {
-            resumeStep = this::readLeader;
-        } else {
-            readLeader();
         }
     }
 
@@ -163,7 +149,7 @@ public final class LeaderObservation implements AutoCloseable {
                 }
                 closeWatch();
                 if (compactRevision > 0) {
-                    readLeaderWhenSent();
+                    readLeader();
                 } else {
                     fail(Status.UNKNOWN.withDescription(reason).asRuntimeException());
                 }
@@ -179,26 +165,20 @@ public final class LeaderObservation implements AutoCloseable {
         }
     }
 
-    private ResponseHeader headerOf(KeyValue leader) {
-        return header.toBuilder().setRevision(leader.getModRevision()).build();
-    }
-
-    private void enqueue(KeyValue leader, ResponseHeader responseHeader) {
-        pending.addLast(LeaderResponse.newBuilder()
-                .setHeader(responseHeader)
+    /** Sends a value, or else pauses the observation and returns false. */
+    private boolean send(KeyValue leader) {
+        long revision = leader.getModRevision();
+        if (!observer.isReady()) {
+            ByteString key = leader.getKey();
+            closeWatch();
+            resumeStep = () -> watchLeader(key, revision);
+            return false;
+        }
+        observer.onLeader(LeaderResponse.newBuilder()
+                .setHeader(header.toBuilder().setRevision(Math.max(header.getRevision(), revision)))
                 .setKv(leader)
                 .build());
-    }
-
-    private void send() {
-        while (!closed && !pending.isEmpty() && observer.isReady()) {
-            observer.onLeader(pending.removeFirst());
-        }
-        Runnable step = resumeStep;
-        if (!closed && pending.isEmpty() && step != null) {
-            resumeStep = null;
-            step.run();
-        }
+        return true;
     }
 
     private void fail(Throwable failure) {
@@ -210,7 +190,7 @@ public final class LeaderObservation implements AutoCloseable {
 
     private void stop() {
         closed = true;
-        pending.clear();
+
         closeWatch();
     }
 }

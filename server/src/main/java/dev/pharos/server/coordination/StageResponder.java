@@ -9,7 +9,13 @@ final class StageResponder {
     private StageResponder() {}
 
     static <T> void respond(CompletionStage<T> result, StreamObserver<T> call) {
-        result.whenComplete((response, failure) -> {
+        respondCancellable(new CancellableResult<>(result, () -> {}), call);
+    }
+
+    /** Cancels the operation when the client cancels the call. Without a handler, gRPC would throw at the response. */
+    static <T> void respondCancellable(CancellableResult<T> result, StreamObserver<T> call) {
+        ((ServerCallStreamObserver<T>) call).setOnCancelHandler(result::cancel);
+        result.outcome().whenComplete((response, failure) -> {
             if (failure != null) {
                 call.onError(CoordinationErrorMapper.toGrpcException(failure));
             } else {
@@ -17,11 +23,5 @@ final class StageResponder {
                 call.onCompleted();
             }
         });
-    }
-
-    /** Cancels the operation when the client cancels the call. */
-    static <T> void respondCancellable(CancellableResult<T> result, StreamObserver<T> call) {
-        ((ServerCallStreamObserver<T>) call).setOnCancelHandler(result::cancel);
-        respond(result.outcome(), call);
     }
 }

@@ -43,6 +43,8 @@ import dev.pharos.server.rpc.MaintenanceService;
 import dev.pharos.server.rpc.RangeCallHandler;
 import dev.pharos.server.rpc.SnapshotStreamer;
 import dev.pharos.server.rpc.WatchService;
+import dev.pharos.wire.budget.ChargedCall;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -94,7 +96,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 quota,
                 new BackendMaintenance(store),
                 new LeaderTransfer(member, componentOptions.requestTimeout()),
-                pools.readers());
+                pools.readers().of(Tenant.SERVER));
         LeaderForwarder leaderForwarder =
                 new LeaderForwarder(member, context.leaderClient(), componentOptions.requestTimeout());
         LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
@@ -111,7 +113,8 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LeaseRequestHandler(leases),
                 new HashKvRequestHandler(clusterId, maintenance),
                 new DowngradeRequestHandler(clusterId, downgrades));
-        Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(kv, leases, hub, ClientCredentials.current());
+        Supplier<LocalKvClient> localClient =
+                () -> new InProcessKvClient(kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
                 new WatchService(hub, () -> responseOrigin(member)).definition(),
@@ -148,8 +151,8 @@ public final class GrpcServiceSet implements AutoCloseable {
      * @param bytes the size of the message
      * @return releases the memory
      */
-    public Runnable reserveJsonMemory(long bytes) {
-        MemoryReservation reservation = kv.responseMemory().reserve();
+    public Runnable reserveJsonMemory(Tenant tenant, long bytes) {
+        MemoryReservation reservation = kv.responseMemory().reserve(tenant);
         try {
             reservation.acquire(JSON_MEMORY_FACTOR * bytes);
         } catch (RequestRejectedException exhausted) {

@@ -12,6 +12,7 @@ import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.rpc.ClientMetadataInterceptor;
 import dev.pharos.server.warmup.StubServices;
 import dev.pharos.server.warmup.WarmUpTarget;
+import dev.pharos.wire.budget.FairExecutor;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 
@@ -40,7 +41,7 @@ public final class WarmUpEndpoint implements WarmUpTarget {
                 services,
                 List.of(new ClientMetadataInterceptor(() -> true)),
                 List.of(unusedMetrics.grpc()),
-                ResponseLimits.defaults(Runnable::run));
+                ResponseLimits.defaults(FairExecutor.direct()));
         return new WarmUpEndpoint(grpc, InProcessGrpcServer.open(grpc));
     }
 

@@ -4,11 +4,12 @@ import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHandler;
+import dev.pharos.wire.budget.FairExecutor;
+import dev.pharos.wire.budget.Tenant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /** Handles requests for a page that is slow to write, on an executor instead of the event loop. */
@@ -17,9 +18,9 @@ final class BackgroundPageHandler implements RequestHandler {
 
     private final String contentType;
     private final PageContent content;
-    private final Executor executor;
+    private final FairExecutor executor;
 
-    BackgroundPageHandler(String contentType, PageContent content, Executor executor) {
+    BackgroundPageHandler(String contentType, PageContent content, FairExecutor executor) {
         this.contentType = contentType;
         this.content = content;
         this.executor = executor;
@@ -28,7 +29,7 @@ final class BackgroundPageHandler implements RequestHandler {
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
         try {
-            executor.execute(() -> write(exchange));
+            executor.of(Tenant.of(exchange.remoteAddress())).execute(() -> write(exchange));
         } catch (RejectedExecutionException busy) {
             exchange.respond(CompleteHttpResponse.error(503, "503 Service Unavailable"));
         }

@@ -1,7 +1,9 @@
 package dev.pharos.server.listen;
 
 import dev.pharos.server.logging.LogThrottle;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.retry.ExponentialBackoff;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -10,6 +12,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -32,19 +35,18 @@ final class ChunkedResponseWriter {
     private static final System.Logger LOG = System.getLogger(ChunkedResponseWriter.class.getName());
     private static final LogThrottle THROTTLE = new LogThrottle();
 
-    /** Memory reserved for a response: two chunks, and gRPC's buffer, which is larger than the chunk in it. */
-    private static final long RESERVED_BYTES = 1 << 20;
+    /** The most that a response reserves: two chunks, and the buffer from which they are cut, with a large value. */
+    private static final long MAX_RESERVED_BYTES = 2 << 20;
 
     private static final int MAX_PENDING_CHUNKS = 2;
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
-    private static final long RETRY_MILLIS = 10;
 
     private final ServerCall<?, InputStream> call;
     private final Http2Call http2;
     private final ResponseChunkReader reader;
-    private final FairMemoryBudget.ConnectionShare memory;
+    private final Account memory;
     private final ResponseLimits limits;
-    private final Runnable admission = this::admit;
+    private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(2), Duration.ofSeconds(1));
     private long progressNanos;
     private @Nullable Future<?> progressCheck;
     private @Nullable Runnable closeCall;
@@ -55,15 +57,12 @@ final class ChunkedResponseWriter {
     private boolean isEnded;
 
     ChunkedResponseWriter(
-            ServerCall<?, InputStream> call,
-            Http2Call http2,
-            ResponseChunkReader reader,
-            FairMemoryBudget.ConnectionShare memory,
-            ResponseLimits limits) {
+            ServerCall<?, InputStream> call, Http2Call http2, ResponseChunkReader reader, ResponseLimits limits) {
+
         this.call = call;
         this.http2 = http2;
         this.reader = reader;
-        this.memory = memory;
+        this.memory = http2.open(limits.responseMemory());
         this.limits = limits;
     }
 
@@ -88,33 +87,35 @@ final class ChunkedResponseWriter {
             progressCheck = http2.loop()
                     .scheduleWithFixedDelay(
                             this::checkProgress, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-            memory.reserveWhenFree(RESERVED_BYTES, admission);
+            awaitMemory();
         });
     }
 
-    /** Called on the thread that released the memory. */
-    private void admit() {
-        onLoop(this::onAdmitted);
+    private void awaitMemory() {
+        if (isEnded) {
+            return;
+        }
+        if (!memory.tryCharge(Math.min(MAX_RESERVED_BYTES, 2L * reader.sizeBytes()))) {
+            retry(this::awaitMemory);
+            return;
+        }
+        isAdmitted = true;
+        recordProgress();
+        read(() -> {
+            call.sendMessage(reader.firstChunk());
+            onLoop(this::onFirstPassedOn);
+        });
     }
 
-    private void onAdmitted() {
-        isAdmitted = true;
-        if (isEnded) {
-            release();
-        } else {
-            recordProgress();
-            read(() -> {
-                call.sendMessage(reader.firstChunk());
-                onLoop(this::onFirstPassedOn);
-            });
-        }
+    private void retry(Runnable step) {
+        http2.loop().schedule(step, backoff.nextDelay().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Reads a chunk on a worker. {@link #isReading} stays true until the event loop has received the result. */
     private void read(ChunkRead chunkRead) {
         isReading = true;
         try {
-            limits.worker().execute(() -> {
+            limits.workerOf(memory.tenant()).execute(() -> {
                 try {
                     chunkRead.run();
                 } catch (Throwable failure) {
@@ -124,7 +125,7 @@ final class ChunkedResponseWriter {
                 }
             });
         } catch (RejectedExecutionException busy) {
-            http2.loop().schedule(() -> read(chunkRead), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            retry(() -> read(chunkRead));
         }
     }
 
@@ -197,6 +198,7 @@ final class ChunkedResponseWriter {
 
     private void recordProgress() {
         progressNanos = System.nanoTime();
+        backoff.reset();
     }
 
     private void checkProgress() {
@@ -218,8 +220,8 @@ final class ChunkedResponseWriter {
                         http2.ctx().channel().remoteAddress());
             }
             http2.fail(Http2Error.ENHANCE_YOUR_CALM, "the client has read nothing for " + seconds + " s");
-        } else if (memory.cancelReservation(admission)) {
-            reader.close();
+        } else {
+            onEnd();
             call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
         }
     }
@@ -241,16 +243,13 @@ final class ChunkedResponseWriter {
         if (progressCheck != null) {
             progressCheck.cancel(false);
         }
-        boolean wasWaiting = memory.cancelReservation(admission);
-        if (isAdmitted && !isReading) {
+        if (!isReading) {
             release();
-        } else if (wasWaiting) {
-            reader.close();
         }
     }
 
     private void release() {
-        memory.release(RESERVED_BYTES);
+        memory.close();
         reader.close();
     }
 }

@@ -29,6 +29,9 @@ public final class ConnectionLimit {
         EVICT_SILENT
     }
 
+    private static final int FEW_CONNECTIONS = 8;
+    private static final int RESERVE_DIVISOR = 32;
+
     private final int max;
     private final int maxPerAddress;
     private final Multiset<InetAddress> addresses = ConcurrentHashMultiset.create();
@@ -82,8 +85,9 @@ public final class ConnectionLimit {
             InetAddress address = connection.remoteAddress() instanceof InetSocketAddress tcp
                     ? tcp.getAddress()
                     : InetAddress.getLoopbackAddress();
-            boolean isFull = open.incrementAndGet() > max;
-            if (addresses.add(address, 1) >= maxPerAddress || (isFull && !evictSilent(ctx.channel()))) {
+            int free = max - open.incrementAndGet();
+            int own = addresses.add(address, 1);
+            if (own >= maxPerAddress || exceedsShare(own, free) || (free < 0 && !evictSilent(ctx.channel()))) {
                 release(address);
                 // Counts before closing, so that the count is correct when the client sees the connection end.
                 onRefused.run();
@@ -98,6 +102,11 @@ public final class ConnectionLimit {
                 evictable.add(connection);
                 connection.closeFuture().addListener(closed -> evictable.remove(connection));
             }
+        }
+
+        /** One address gets some 94 percent of the connections, and the last ones go to addresses with few. */
+        private boolean exceedsShare(int own, int free) {
+            return whenFull == WhenFull.REFUSE && own >= FEW_CONNECTIONS && free < ((long) max + own) / RESERVE_DIVISOR;
         }
 
         private void release(InetAddress address) {

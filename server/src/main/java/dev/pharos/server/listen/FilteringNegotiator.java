@@ -40,7 +40,7 @@ final class FilteringNegotiator implements InternalProtocolNegotiator.ProtocolNe
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
         InboundMessageLimiter.installIn(grpc, options, streamingPaths);
-        GrpcRequestFilter.installIn(grpc, pace.callMemory().share());
+        GrpcRequestFilter.installIn(grpc, pace.refusalMemory());
         return new FairReadHandler(plaintext.newHandler(grpc), floods, System::nanoTime);
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses HTTP/2 requests that aren't gRPC, with the same status, code and message as Go's gRPC server; gRPC Java would
- * send a body and other codes. Also refuses calls when too many are open. Owned by the event loop of the connection.
+ * send a body and other codes. Also refuses a client that doesn't read the refusals of its earlier calls. Owned by the event loop of the connection.
  */
 final class GrpcRequestFilter extends Http2FrameListenerDecorator {
     private static final AsciiString GRPC = AsciiString.of("application/grpc");
@@ -32,40 +34,56 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
     private static final int UNSUPPORTED_MEDIA_TYPE = 415;
     private static final int METHOD_NOT_ALLOWED = 405;
 
-    /** Heap memory of an open call, from its headers on. */
-    static final int CALL_BYTES = 2048;
+    /** Heap memory of a call that gRPC has started and refused, until the refusal is sent. */
+    static final int CALL_BYTES = 4096;
 
     private final GrpcHttp2ConnectionHandler grpc;
-    private final FairMemoryBudget.ConnectionShare calls;
+    private final FairBudget refusals;
 
-    /** Marks streams that were refused: they hold little memory, even while the client doesn't read the refusal. */
-    private final Http2Connection.PropertyKey refusedKey;
+    /** The account of a stream that no tenant is charged for. */
+    private final Http2Connection.PropertyKey accountKey;
 
-    private GrpcRequestFilter(
-            Http2FrameListener next, GrpcHttp2ConnectionHandler grpc, FairMemoryBudget.ConnectionShare calls) {
+    private @Nullable Account refused;
+    private int refusedCalls;
+
+    private GrpcRequestFilter(Http2FrameListener next, GrpcHttp2ConnectionHandler grpc, FairBudget refusals) {
         super(next);
         this.grpc = grpc;
-        this.calls = calls;
-        this.refusedKey = grpc.connection().newKey();
+        this.refusals = refusals;
+        this.accountKey = grpc.connection().newKey();
         grpc.connection().addListener(new Http2ConnectionAdapter() {
             @Override
-            public void onStreamActive(Http2Stream stream) {
-                calls.reserve(CALL_BYTES);
-            }
-
-            @Override
             public void onStreamClosed(Http2Stream stream) {
-                if (stream.getProperty(refusedKey) == null) {
-                    calls.release(CALL_BYTES);
+                if (stream.removeProperty(accountKey) instanceof Account account) {
+                    refusedCalls--;
+                    account.release(CALL_BYTES);
                 }
             }
         });
     }
 
-    /** @param calls the connection's share of the memory for open calls */
-    static void installIn(GrpcHttp2ConnectionHandler grpc, FairMemoryBudget.ConnectionShare calls) {
-        GrpcRequestFilter filter = new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, calls);
+    /** @param refusals the memory for refused calls */
+    static void installIn(GrpcHttp2ConnectionHandler grpc, FairBudget refusals) {
+        GrpcRequestFilter filter = new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, refusals);
         grpc.decoder().frameListener(new FloodGuard(filter, System::nanoTime));
+    }
+
+    private void start(ChannelHandlerContext ctx, int streamId, Http2Headers headers, Http2Call.StartAction action)
+            throws Http2Exception {
+        Http2Call call = new Http2Call(grpc, ctx, streamId);
+        call.runAsCurrent(action);
+        Http2Stream stream = grpc.connection().stream(streamId);
+        if (!call.isAdmitted()
+                && headers.method() != null
+                && stream != null
+                && stream.getProperty(accountKey) == null) {
+            if (refused == null) {
+                refused = call.open(refusals);
+            }
+            refusedCalls++;
+            refused.charge(CALL_BYTES);
+            stream.setProperty(accountKey, refused);
+        }
     }
 
     @Override
@@ -73,8 +91,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             ChannelHandlerContext ctx, int streamId, Http2Headers headers, int padding, boolean endOfStream)
             throws Http2Exception {
         if (accept(ctx, streamId, headers, endOfStream)) {
-            new Http2Call(grpc, ctx, streamId)
-                    .runAsCurrent(() -> super.onHeadersRead(ctx, streamId, headers, padding, endOfStream));
+            start(ctx, streamId, headers, () -> super.onHeadersRead(ctx, streamId, headers, padding, endOfStream));
         }
     }
 
@@ -90,8 +107,11 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             boolean endOfStream)
             throws Http2Exception {
         if (accept(ctx, streamId, headers, endOfStream)) {
-            new Http2Call(grpc, ctx, streamId)
-                    .runAsCurrent(() -> super.onHeadersRead(
+            start(
+                    ctx,
+                    streamId,
+                    headers,
+                    () -> super.onHeadersRead(
                             ctx, streamId, headers, streamDependency, weight, exclusive, padding, endOfStream));
         }
     }
@@ -117,7 +137,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             refuse(ctx, streamId, responseHeaders(METHOD_NOT_ALLOWED, Status.Code.INTERNAL, message), endOfStream);
             return false;
         }
-        if (calls.isExceeded()) {
+        if (refusedCalls > 0 && refused != null && refused.isOverdrawn()) {
             Status busy = EtcdError.TOO_MANY_REQUESTS.toStatus();
             refuse(
                     ctx,
@@ -157,10 +177,6 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
 
     /** Sends the response without waiting for the rest of the request. */
     private void refuse(ChannelHandlerContext ctx, int streamId, Http2Headers responseHeaders, boolean endOfStream) {
-        Http2Stream stream = grpc.connection().stream(streamId);
-        if (stream != null && stream.setProperty(refusedKey, true) == null) {
-            calls.release(CALL_BYTES);
-        }
         ChannelFuture unusedWrite =
                 grpc.encoder().writeHeaders(ctx, streamId, responseHeaders, 0, true, ctx.newPromise());
         if (!endOfStream) {

@@ -3,7 +3,7 @@ package dev.pharos.server.listen;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
+import dev.pharos.wire.budget.FieldCount;
 import dev.pharos.wire.error.GrpcRefusal;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener;
@@ -23,6 +23,7 @@ import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,23 +96,20 @@ final class GrpcRequestValidator {
             throw new UnsupportedOperationException("a server sends no requests");
         }
 
-        /**
-         * Checks the length of compressed messages, which is known only after parsing. The length of others was checked
-         * before they arrived.
-         */
+        /** Checks the length of compressed messages. That of others was checked before they arrived. */
         @Override
         public Object parse(InputStream stream) {
             int bytes = bounds.maxBytes();
             try {
                 if (stream instanceof KnownLength) {
                     bytes = stream.available();
+                    return original.parse(counted(stream));
                 }
-                Q request = original.parse(counted(stream));
-                return !(stream instanceof KnownLength)
-                                && request instanceof MessageLite message
-                                && message.getSerializedSize() > bounds.maxBytes()
-                        ? tooLarge(message.getSerializedSize())
-                        : request;
+                byte[] content = stream.readNBytes(bytes);
+                long excess = stream.transferTo(OutputStream.nullOutputStream());
+                return excess > 0
+                        ? tooLarge((int) (bytes + excess))
+                        : original.parse(counted(new ByteArrayInputStream(content)));
             } catch (StatusRuntimeException refused) {
                 // Without a cause, the exception isn't a parse error but a response for the client.
                 return new Refused(refused.getCause() == null ? refused.getStatus() : unreadable(refused), bytes);
@@ -122,7 +120,7 @@ final class GrpcRequestValidator {
 
         /** Returns the same content after checking that it doesn't consist of too many parts. */
         private InputStream counted(InputStream stream) throws IOException {
-            if (type == null || (stream instanceof KnownLength && stream.available() <= FieldCount.UNCOUNTED_BYTES)) {
+            if (type == null || stream.available() <= FieldCount.UNCOUNTED_BYTES) {
                 return stream;
             }
             InputStream content = stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());

@@ -1,5 +1,6 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.wire.budget.FairExecutor;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
@@ -26,7 +27,7 @@ public record GrpcServerConfig(
     }
 
     public GrpcServerConfig(List<ServerServiceDefinition> services, List<ServerInterceptor> interceptors) {
-        this(services, interceptors, List.of(), ResponseLimits.defaults(Runnable::run));
+        this(services, interceptors, List.of(), ResponseLimits.defaults(FairExecutor.direct()));
     }
 
     /** With transactions of any size. */

@@ -1,5 +1,10 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.server.receive.ConnectionActivity;
+import dev.pharos.wire.budget.ChargedCall;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -11,9 +16,20 @@ import io.netty.util.concurrent.FastThreadLocal;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP/2 stream of a gRPC call. Owned by the event loop of the connection. */
-record Http2Call(GrpcHttp2ConnectionHandler connection, ChannelHandlerContext ctx, int streamId) {
+public final class Http2Call {
     /** gRPC starts the call on the thread that passes it the headers. */
     private static final FastThreadLocal<@Nullable Http2Call> CURRENT = new FastThreadLocal<>();
+
+    private final GrpcHttp2ConnectionHandler connection;
+    private final ChannelHandlerContext ctx;
+    private final int streamId;
+    private volatile @Nullable Tenant admitted;
+
+    Http2Call(GrpcHttp2ConnectionHandler connection, ChannelHandlerContext ctx, int streamId) {
+        this.connection = connection;
+        this.ctx = ctx;
+        this.streamId = streamId;
+    }
 
     /** An action that may start a call. */
     interface StartAction {
@@ -30,8 +46,36 @@ record Http2Call(GrpcHttp2ConnectionHandler connection, ChannelHandlerContext ct
     }
 
     /** The call that is being started on this thread; null if it doesn't come over a network. */
-    static @Nullable Http2Call current() {
+    public static @Nullable Http2Call current() {
         return CURRENT.get();
+    }
+
+    /** Reports that a tenant is charged for the call. Its responses and incomplete requests then count for it, too. */
+    public void admit(Tenant tenant) {
+        admitted = tenant;
+        if (!tenant.isAnonymous()) {
+            ConnectionActivity.of(ctx.channel()).setTenant(tenant);
+        }
+    }
+
+    boolean isAdmitted() {
+        return admitted != null;
+    }
+
+    /** Opens an account for this call's tenant and connection. Any thread. */
+    Account open(FairBudget budget) {
+        Tenant tenant = admitted;
+        return budget.open(tenant != null ? tenant : Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
+    }
+
+    /** Clients take a refused stream for a server that is unavailable, and resume their watches. */
+    public ChargedCall.Transport transport() {
+        return new ChargedCall.Transport(
+                ctx.channel(), loop(), () -> fail(Http2Error.REFUSED_STREAM, "the client doesn't read its responses"));
+    }
+
+    ChannelHandlerContext ctx() {
+        return ctx;
     }
 
     EventLoop loop() {

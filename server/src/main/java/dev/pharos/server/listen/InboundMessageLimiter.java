@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the size and memory of gRPC messages that arrive in several frames. A message whose announced length is too
  * large is refused when its first bytes arrive, as Go's server does. The data of incomplete messages counts against a
  * budget, because gRPC buffers it. For calls with a single request, it counts until the client has closed its side of
- * the stream. Owned by the event loop of the connection.
+ * the stream; for streams of requests, until the service has read it. Owned by the event loop of the connection.
  */
 final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     /** The prefix of a gRPC message: the compression flag and the length. */
@@ -49,7 +50,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     private final ReceiveBudget budget;
     private final Http2Connection.PropertyKey partialKey;
 
-    /** Marks streams whose method accepts a stream of requests. */
+    /** The {@link RequestQueue} of streams whose method accepts a stream of requests. */
     private final Http2Connection.PropertyKey streamingKey;
 
     /** The paths of methods that accept a stream of requests. */
@@ -57,6 +58,8 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
 
     private @Nullable ReceiveAccount account;
     private long heldBytes;
+    private long reportedBytes;
+    private boolean isReportScheduled;
 
     private InboundMessageLimiter(GrpcHttp2ConnectionHandler grpc, ListenOptions options, Set<String> streamingPaths) {
         super(grpc.decoder().frameListener());
@@ -104,8 +107,11 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     private void markStreaming(int streamId, Http2Headers headers) {
         CharSequence path = headers.path();
         Http2Stream stream = grpc.connection().stream(streamId);
-        if (path != null && stream != null && streamingPaths.contains(path.toString())) {
-            stream.setProperty(streamingKey, true);
+        if (path != null
+                && stream != null
+                && stream.getProperty(streamingKey) == null
+                && streamingPaths.contains(path.toString())) {
+            stream.setProperty(streamingKey, new RequestQueue());
         }
     }
 
@@ -118,7 +124,9 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
                 || (message == null
                         && (endOfStream || stream.getProperty(streamingKey) != null)
                         && endsWithCompleteMessage(data))) {
-            return super.onDataRead(ctx, streamId, data, padding, endOfStream);
+            pass(ctx, streamId, data, endOfStream);
+            report(ctx);
+            return padding;
         }
         if (message == null) {
             message = new PartialMessage(stream.getProperty(streamingKey) != null);
@@ -232,14 +240,68 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         message.buffered = Unpooled.EMPTY_BUFFER;
         try {
             if (buffered.isReadable()) {
-                super.onDataRead(ctx, streamId, buffered, 0, false);
+                pass(ctx, streamId, buffered, false);
             }
         } finally {
             buffered.release();
         }
         if (data.isReadable() || endOfStream) {
-            super.onDataRead(ctx, streamId, data, 0, endOfStream);
+            pass(ctx, streamId, data, endOfStream);
         }
+    }
+
+    /** The frames of a stream of requests that gRPC holds, because the service isn't ready for them. */
+    private static final class RequestQueue {
+        int frames;
+    }
+
+    /** Gives data to gRPC. A stream of requests gets a copy, which is counted until gRPC releases it. */
+    private void pass(ChannelHandlerContext ctx, int streamId, ByteBuf data, boolean endOfStream)
+            throws Http2Exception {
+        Http2Stream stream = grpc.connection().stream(streamId);
+        RequestQueue queue = stream == null ? null : stream.getProperty(streamingKey);
+        if (queue == null) {
+            super.onDataRead(ctx, streamId, data, 0, endOfStream);
+            return;
+        }
+        int length = data.readableBytes();
+        queue.frames++;
+        heldBytes += MIN_BYTES + length;
+        ByteBuf copy = new UnpooledHeapByteBuf(ctx.alloc(), length, length) {
+            @Override
+            protected void deallocate() {
+                queue.frames--;
+                heldBytes -= MIN_BYTES + length;
+                reportLater(ctx);
+            }
+        };
+        try {
+            super.onDataRead(ctx, streamId, copy.writeBytes(data), 0, endOfStream);
+        } finally {
+            copy.release();
+        }
+    }
+
+    /** A report may refuse calls, which must not happen while gRPC reads one of them. */
+    private void reportLater(ChannelHandlerContext ctx) {
+        if (reportedBytes > 0 && !isReportScheduled && !ctx.executor().isShuttingDown()) {
+            isReportScheduled = true;
+            ctx.executor().execute(() -> {
+                isReportScheduled = false;
+                report(ctx);
+            });
+        }
+    }
+
+    private void report(ChannelHandlerContext ctx) {
+        if (heldBytes == 0 && reportedBytes == 0) {
+            return;
+        }
+        if (account == null) {
+            account = budget.open(ctx.channel(), () -> refuseIncomplete(ctx));
+        }
+        reportedBytes = heldBytes;
+        account.setHeldBytes(heldBytes);
     }
 
     private void count(ChannelHandlerContext ctx, Http2Stream stream, PartialMessage message) {
@@ -253,10 +315,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         if (message.isFinished()) {
             stream.removeProperty(partialKey);
         }
-        if (account == null) {
-            account = budget.open(ctx.executor(), () -> refuseIncomplete(ctx));
-        }
-        account.setHeldBytes(heldBytes);
+        report(ctx);
     }
 
     private void discard(Http2Stream stream) {
@@ -274,7 +333,8 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         try {
             List<Http2Stream> streams = new ArrayList<>();
             grpc.connection().forEachActiveStream(stream -> {
-                if (stream.getProperty(partialKey) != null) {
+                if (stream.getProperty(partialKey) != null
+                        || (stream.getProperty(streamingKey) instanceof RequestQueue queue && queue.frames > 0)) {
                     streams.add(stream);
                 }
                 return true;
@@ -290,6 +350,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
 
     /** Refuses a call. The service sees a cancelled call, and the rest of the request is ignored. */
     private void refuse(ChannelHandlerContext ctx, Http2Stream stream, Status status) throws Http2Exception {
+        stream.removeProperty(streamingKey);
         discard(stream);
         super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
         Http2Headers end = stream.isHeadersSent()

@@ -1,5 +1,6 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -12,22 +13,19 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.netty.util.Attribute;
-import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adds flow control to the responses of unary calls: long responses are sent in chunks as fast as the client reads
- * them, and the calls of a client with too many unread responses are refused. Without it, gRPC copies each response
+ * them, and the calls of a tenant with too many unread responses are refused. Without it, gRPC copies each response
  * completely into native memory before it sends the first byte, and keeps it until the client has read the last one.
  */
 final class ResponseFlowControl {
-    private static final AttributeKey<FairMemoryBudget.ConnectionShare> SHARE_KEY =
-            AttributeKey.valueOf(ResponseFlowControl.class, "share");
+    /** Shorter responses never wait for memory. The limit of open calls bounds them. */
+    private static final int SHORT_BYTES = 4096;
 
     private static final MethodDescriptor.Marshaller<InputStream> STREAM_MARSHALLER =
             new MethodDescriptor.Marshaller<>() {
@@ -68,12 +66,7 @@ final class ResponseFlowControl {
                 .build();
         ServerCallHandler<Q, A> handler = method.getServerCallHandler();
         return ServerMethodDefinition.create(streaming, (call, headers) -> {
-            Http2Call http2 = Http2Call.current();
-            if (http2 != null && share(http2).isExceeded()) {
-                call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
-                return new ServerCall.Listener<>() {};
-            }
-            Call<Q, A> withFlowControl = new Call<>(call, original, http2);
+            Call<Q, A> withFlowControl = new Call<>(call, original, Http2Call.current());
             return new Listener<>(withFlowControl, handler.startCall(withFlowControl, headers));
         });
     }
@@ -86,26 +79,16 @@ final class ResponseFlowControl {
         }
     }
 
-    private FairMemoryBudget.ConnectionShare share(Http2Call http2) {
-        Attribute<FairMemoryBudget.ConnectionShare> attribute =
-                http2.ctx().channel().attr(SHARE_KEY);
-        FairMemoryBudget.ConnectionShare share = attribute.get();
-        if (share == null) {
-            share = limits.responseMemory().share();
-            attribute.set(share);
-        }
-        return share;
-    }
-
     /** A call as its service sees it. gRPC's callbacks run on the event loop; responses may come from any thread. */
     private final class Call<Q, A> extends ForwardingServerCall<Q, A> {
         private final ServerCall<Q, InputStream> call;
         private final MethodDescriptor<Q, A> descriptor;
         private final @Nullable Http2Call http2;
 
-        /** The bytes of a short response that gRPC buffers. */
-        private final AtomicInteger heldBytes = new AtomicInteger();
+        /** For the response. Null until the request is complete, and for calls that didn't come over a network. */
+        private volatile @Nullable Account memory;
 
+        private volatile boolean isClosed;
         private volatile @Nullable ChunkedResponseWriter chunked;
 
         /** @param http2 null if the call didn't come over a network */
@@ -127,26 +110,38 @@ final class ResponseFlowControl {
             return descriptor;
         }
 
+        /** Returns whether the service may run. A write can't be refused any more when its response is there. */
+        boolean admit() {
+            if (http2 == null || isClosed) {
+                return true;
+            }
+            Account account = http2.open(limits.responseMemory());
+            memory = account;
+            return !account.isOverdrawn();
+        }
+
         @Override
         public void sendMessage(A message) {
             InputStream response = descriptor.streamResponse(message);
             int bytes = length(response);
-            if (http2 != null && bytes > ResponseChunkReader.CHUNK_BYTES) {
-                ChunkedResponseWriter writer = new ChunkedResponseWriter(
-                        call, http2, new ResponseChunkReader(response, bytes), share(http2), limits);
-                chunked = writer;
-                writer.start();
-                return;
-            }
-            if (http2 != null) {
-                heldBytes.set(bytes);
-                share(http2).reserve(bytes);
+            Account account = memory;
+            if (account != null && http2 != null) {
+                if (bytes <= SHORT_BYTES) {
+                    account.charge(bytes);
+                } else if (bytes > ResponseChunkReader.CHUNK_BYTES || !account.tryCharge(bytes)) {
+                    ChunkedResponseWriter writer =
+                            new ChunkedResponseWriter(call, http2, new ResponseChunkReader(response, bytes), limits);
+                    chunked = writer;
+                    writer.start();
+                    return;
+                }
             }
             call.sendMessage(response);
         }
 
         @Override
         public void close(Status status, Metadata trailers) {
+            isClosed = true;
             ChunkedResponseWriter writer = chunked;
             if (writer == null) {
                 call.close(status, trailers);
@@ -167,9 +162,9 @@ final class ResponseFlowControl {
             if (writer != null) {
                 writer.onEnd();
             }
-            int held = heldBytes.getAndSet(0);
-            if (http2 != null && held > 0) {
-                share(http2).release(held);
+            Account account = memory;
+            if (account != null) {
+                account.close();
             }
         }
     }
@@ -180,6 +175,15 @@ final class ResponseFlowControl {
         Listener(Call<Q, ?> call, ServerCall.Listener<Q> service) {
             super(service);
             this.call = call;
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (call.admit()) {
+                super.onHalfClose();
+            } else {
+                call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
+            }
         }
 
         @Override

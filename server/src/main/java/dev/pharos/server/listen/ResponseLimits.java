@@ -1,19 +1,22 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairExecutor;
+import dev.pharos.wire.budget.Tenant;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Limits for responses that clients read slowly and for the number of open calls. All listeners of a server share one
+ * Limits for responses that clients read slowly and for calls whose refusals they have not read. All listeners of a server share one
  * instance. Thread-safe.
  */
 public final class ResponseLimits {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Executor worker;
-    private final FairMemoryBudget responseMemory;
-    private final FairMemoryBudget callMemory;
+    private final FairExecutor worker;
+    private final FairBudget responseMemory;
+    private final FairBudget refusalMemory;
     private final long timeoutNanos;
 
     /**
@@ -24,33 +27,33 @@ public final class ResponseLimits {
      * @param timeout after this time without progress, the call of a client that doesn't read a long response is
      *     cancelled
      */
-    public ResponseLimits(Executor worker, long memoryBytes, Duration timeout) {
-        // A single connection gets half of it: 24,576 calls with a heap of 384 MB.
-        this(worker, memoryBytes, timeout, Runtime.getRuntime().maxMemory() / 4);
+    public ResponseLimits(FairExecutor worker, long memoryBytes, Duration timeout) {
+
+        this(worker, memoryBytes, timeout, Runtime.getRuntime().maxMemory() / 16);
     }
 
-    /** @param callBytes heap memory for all open calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES} */
-    ResponseLimits(Executor worker, long memoryBytes, Duration timeout, long callBytes) {
+    /** @param refusalBytes heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES} */
+    ResponseLimits(FairExecutor worker, long memoryBytes, Duration timeout, long refusalBytes) {
         this.worker = worker;
-        this.callMemory = new FairMemoryBudget(callBytes);
-        this.responseMemory = new FairMemoryBudget(memoryBytes);
+        this.refusalMemory = new FairBudget(refusalBytes);
+        this.responseMemory = new FairBudget(memoryBytes);
         this.timeoutNanos = timeout.toNanos();
     }
 
-    public static ResponseLimits defaults(Executor worker) {
+    public static ResponseLimits defaults(FairExecutor worker) {
         return new ResponseLimits(worker, PlatformDependent.maxDirectMemory() / 2, TIMEOUT);
     }
 
-    Executor worker() {
-        return worker;
+    Executor workerOf(Tenant tenant) {
+        return worker.of(tenant);
     }
 
-    FairMemoryBudget responseMemory() {
+    FairBudget responseMemory() {
         return responseMemory;
     }
 
-    FairMemoryBudget callMemory() {
-        return callMemory;
+    FairBudget refusalMemory() {
+        return refusalMemory;
     }
 
     long timeoutNanos() {

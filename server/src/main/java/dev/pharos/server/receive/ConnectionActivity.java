@@ -1,12 +1,13 @@
 package dev.pharos.server.receive;
 
+import dev.pharos.wire.budget.Tenant;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 
 /**
  * Records since when a connection has been waiting for its client, so that a full listener can close the one that has
- * been silent for the longest time. Written by the event loop of the connection, read by any thread.
+ * been silent for the longest time, and whose it is. Written by the event loop of the connection, read by any thread.
  */
 public final class ConnectionActivity {
     private static final AttributeKey<ConnectionActivity> KEY = AttributeKey.valueOf(ConnectionActivity.class, "own");
@@ -14,12 +15,16 @@ public final class ConnectionActivity {
     private volatile long lastNanos = System.nanoTime();
     private volatile boolean isServing;
 
-    private ConnectionActivity() {}
+    private volatile Tenant tenant;
+
+    private ConnectionActivity(Tenant tenant) {
+        this.tenant = tenant;
+    }
 
     public static ConnectionActivity of(Channel connection) {
         Attribute<ConnectionActivity> attribute = connection.attr(KEY);
         if (attribute.get() == null) {
-            attribute.setIfAbsent(new ConnectionActivity());
+            attribute.setIfAbsent(new ConnectionActivity(Tenant.of(connection.remoteAddress())));
         }
         return attribute.get();
     }
@@ -38,5 +43,14 @@ public final class ConnectionActivity {
     /** Returns how long the connection has been waiting; negative if it isn't. */
     public long silentNanos(long nowNanos) {
         return isServing ? -1 : nowNanos - lastNanos;
+    }
+
+    /** The tenant of the last call that named one; until then the client's address. */
+    Tenant tenant() {
+        return tenant;
+    }
+
+    public void setTenant(Tenant caller) {
+        tenant = caller;
     }
 }

@@ -1,12 +1,15 @@
 package dev.pharos.server.receive;
 
+import dev.pharos.wire.budget.Tenant;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Tracks the bytes of incomplete messages that one connection buffers. Owned by the event loop of the connection. */
 public final class ReceiveAccount {
     private final ReceiveBudget budget;
+    private final Supplier<Tenant> tenant;
     private final Executor loop;
     private final Runnable refuse;
 
@@ -16,7 +19,8 @@ public final class ReceiveAccount {
     /** Set by the thread that frees memory, reset by the event loop when the connection has dropped its data. */
     private final AtomicBoolean refused = new AtomicBoolean();
 
-    ReceiveAccount(ReceiveBudget budget, Executor loop, Runnable refuse) {
+    ReceiveAccount(ReceiveBudget budget, Supplier<Tenant> tenant, Executor loop, Runnable refuse) {
+        this.tenant = tenant;
         this.budget = budget;
         this.loop = loop;
         this.refuse = refuse;
@@ -40,6 +44,10 @@ public final class ReceiveAccount {
         } else if (refused.get()) {
             refuse.run();
         }
+    }
+
+    Tenant tenant() {
+        return tenant.get();
     }
 
     long heldBytes() {

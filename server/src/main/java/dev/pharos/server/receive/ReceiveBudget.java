@@ -1,7 +1,11 @@
 package dev.pharos.server.receive;
 
+import dev.pharos.wire.budget.Tenant;
+import io.netty.channel.Channel;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -9,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Limits the memory that all connections together use for incomplete messages. When it is exceeded, the connections
- * that buffer the most are refused, so that the others can continue. Connections with little data are neither counted
+ * Limits the memory that all connections together use for incomplete messages. When it is exceeded, the largest connections
+ * of the tenants that buffer the most are refused, so that the others can continue. Connections with little data are neither counted
  * nor refused. Thread-safe.
  */
 public final class ReceiveBudget {
@@ -40,8 +44,13 @@ public final class ReceiveBudget {
      * @param loop the event loop of the connection
      * @param refuse drops the buffered data and reports that with {@link ReceiveAccount#setHeldBytes}; runs on the loop
      */
-    public ReceiveAccount open(Executor loop, Runnable refuse) {
-        return new ReceiveAccount(this, loop, refuse);
+    public ReceiveAccount open(Tenant tenant, Executor loop, Runnable refuse) {
+        return new ReceiveAccount(this, () -> tenant, loop, refuse);
+    }
+
+    /** Creates the account of a connection whose tenant may become known later. */
+    public ReceiveAccount open(Channel connection, Runnable refuse) {
+        return new ReceiveAccount(this, ConnectionActivity.of(connection)::tenant, connection.eventLoop(), refuse);
     }
 
     /** The number of bytes that are counted now. */
@@ -80,16 +89,28 @@ public final class ReceiveBudget {
             return;
         }
         toFree += capacity / 8;
-        for (Holding largest : holdings.stream()
-                .filter(holding -> !holding.account().isRefused())
-                .sorted(Comparator.comparingLong(Holding::bytes).reversed())
-                .toList()) {
+        for (Holding largest : inOrderOfRefusal(holdings)) {
             refuse(largest.account(), largest.bytes());
             toFree -= largest.bytes();
             if (toFree <= 0) {
                 return;
             }
         }
+    }
+
+    /** Orders the connections by what their tenant still holds when its larger ones are refused. */
+    private static List<Holding> inOrderOfRefusal(List<Holding> holdings) {
+        Map<Tenant, Long> sums = new HashMap<>();
+        Map<Holding, Long> ranks = new HashMap<>();
+        holdings.stream()
+                .filter(holding -> !holding.account().isRefused())
+                .sorted(Comparator.comparingLong(Holding::bytes))
+                .forEachOrdered(
+                        each -> ranks.put(each, sums.merge(each.account().tenant(), each.bytes(), Long::sum)));
+        return ranks.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private record Holding(ReceiveAccount account, long bytes) {}

@@ -13,6 +13,7 @@ import dev.pharos.server.config.RaftTiming;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.receive.ReceiveLimits;
+import dev.pharos.wire.budget.FairBudget;
 import java.time.Duration;
 import java.util.function.LongConsumer;
 
@@ -48,7 +49,6 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
     public WatchHubOptions watches() {
         return WatchHubOptions.defaults()
                 .withRecentBytes(memory.recentEventBytes())
-                .withLimits(WatchHubOptions.defaults().limits().withKeyBytes(memory.watchedKeyBytes()))
                 .withFragmentBytes(maxMessageBytes())
                 .withProgressInterval(options.service().watchProgressInterval());
     }
@@ -71,6 +71,11 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
     /** The largest message that a client may send: the largest request and its overhead. */
     public int maxMessageBytes() {
         return Math.addExact(options.service().limits().maxRequestBytes(), MESSAGE_OVERHEAD_BYTES);
+    }
+
+    /** Memory for open calls; enough for a connection with two of the largest requests, whatever the heap size is. */
+    public FairBudget callBudget() {
+        return new FairBudget(Math.max(memory.callBytes(), 10L * maxMessageBytes()));
     }
 
     /** Memory for incomplete requests; enough for two of the largest requests, whatever the heap size is. */

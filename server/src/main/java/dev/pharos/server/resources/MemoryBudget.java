@@ -75,9 +75,9 @@ public record MemoryBudget(long heapBytes) {
         return Math.max(16 * MIB, heapBytes / 8);
     }
 
-    /** Keys and ranges that are being watched. */
-    long watchedKeyBytes() {
-        return Math.max(8 * MIB, heapBytes / 8);
+    /** Open calls with their requests and watchers. */
+    long callBytes() {
+        return heapBytes / 8 * 3;
     }
 
     /** Incomplete requests on all client connections together. */

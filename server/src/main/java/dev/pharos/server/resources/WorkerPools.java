@@ -1,11 +1,10 @@
 package dev.pharos.server.resources;
 
-import java.util.concurrent.ArrayBlockingQueue;
+import dev.pharos.wire.budget.FairExecutor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -13,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The shared threads of a member: a few for long reads, one timer, one for leases, and one that prepares WAL segments.
  */
 public record WorkerPools(
-        ExecutorService readers,
+        ExecutorService readerThreads,
+        FairExecutor readers,
         ScheduledExecutorService timer,
         ScheduledExecutorService leases,
         ExecutorService segments)
@@ -26,14 +26,10 @@ public record WorkerPools(
     private static final long STACK_BYTES = 8L << 20;
 
     public static WorkerPools start() {
+        ExecutorService readerThreads = Executors.newFixedThreadPool(READER_THREADS, named("long-read"));
         return new WorkerPools(
-                new ThreadPoolExecutor(
-                        READER_THREADS,
-                        READER_THREADS,
-                        0,
-                        TimeUnit.SECONDS,
-                        new ArrayBlockingQueue<>(MAX_QUEUED_READS),
-                        named("long-read")),
+                readerThreads,
+                new FairExecutor(readerThreads, MAX_QUEUED_READS),
                 Executors.newSingleThreadScheduledExecutor(named("timer")),
                 Executors.newSingleThreadScheduledExecutor(named("lease-reaper")),
                 Executors.newSingleThreadExecutor(named("log-segments")));
@@ -52,7 +48,7 @@ public record WorkerPools(
     public void close() {
         timer.shutdownNow();
         leases.shutdownNow();
-        readers.shutdownNow();
+        readerThreads.shutdownNow();
         segments.shutdown();
         try {
             segments.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);

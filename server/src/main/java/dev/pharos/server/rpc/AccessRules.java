@@ -1,6 +1,7 @@
 package dev.pharos.server.rpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.validation.RequestValidator;
@@ -47,6 +48,8 @@ final class AccessRules {
             Predicate<Q> isRead,
             Function<Throwable, StatusRuntimeException> toStatus) {}
 
+    private static final int MAX_PUBLIC_REQUEST_BYTES = 1024;
+
     private final Map<String, AccessRule<?>> rules = new HashMap<>();
 
     AccessRules(int maxTxnOperations) {
@@ -55,11 +58,16 @@ final class AccessRules {
         addAuthRules();
         addAdminRules();
         addCoordinationRules();
-        require(
-                anyone -> {},
-                HealthGrpc.getCheckMethod(),
-                HealthGrpc.getWatchMethod(),
-                ServerReflectionGrpc.getServerReflectionInfoMethod());
+        check(HealthGrpc.getCheckMethod(), AccessRules::checkPublic);
+        check(HealthGrpc.getWatchMethod(), AccessRules::checkPublic);
+        check(ServerReflectionGrpc.getServerReflectionInfoMethod(), AccessRules::checkPublic);
+    }
+
+    /** Anybody may send this request, but only a user may send a long one. */
+    private static void checkPublic(Authorizer authorizer, Message request) {
+        if (request.getSerializedSize() > MAX_PUBLIC_REQUEST_BYTES) {
+            authorizer.requireUser();
+        }
     }
 
     /** As in etcd, an invalid request is reported as such, whoever sends it. */
@@ -81,6 +89,10 @@ final class AccessRules {
         add(KVGrpc.getTxnMethod(), TxnValidator::isReadOnly, (authorizer, request) -> {
             TxnValidator.validateOperations(request, maxTxnOperations);
             authorizer.rejectInvalidToken();
+            // An empty nested transaction needs no permission, but it makes this one a write.
+            if (!TxnValidator.isReadOnly(request)) {
+                authorizer.requireUser();
+            }
             authorizer.checkTxn(request);
         });
         check(WatchGrpc.getWatchMethod(), (authorizer, request) -> {

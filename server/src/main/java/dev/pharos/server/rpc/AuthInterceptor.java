@@ -1,12 +1,21 @@
 package dev.pharos.server.rpc;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.auth.Authenticator;
 import dev.pharos.server.auth.ClientCredentials;
+import dev.pharos.server.listen.Http2Call;
 import dev.pharos.server.logging.AuditLog;
+import dev.pharos.server.logging.LogThrottle;
+import dev.pharos.server.rpc.message.EncodedMessage;
+import dev.pharos.wire.budget.ChargedCall;
+import dev.pharos.wire.budget.ChargedCall.Transport;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FieldCount;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -15,29 +24,27 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.internal.PlatformDependent;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes and audits every request of every call, by the {@link AccessRules}. It must be the last interceptor.
+ * Authorizes and audits every request of every call, by the {@link AccessRules}, and charges the call's memory to its
+ * tenant. It must be the last interceptor.
  *
  * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it refuses a
  * request, it catches up with the leader and checks once more.
  */
 public final class AuthInterceptor implements ServerInterceptor {
-    /** Memory for the requests that wait for their second check. Beyond it, the first check decides. */
-    private static final int MAX_WAITING_BYTES = 16 << 20;
-
-    /** How much more memory than bytes a request with many small fields may take. */
-    private static final int PARSED_WEIGHT = 32;
+    private static final System.Logger LOG = System.getLogger(AuthInterceptor.class.getName());
 
     private static final Set<EtcdError> LAG_ERRORS =
             Set.of(EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
@@ -51,7 +58,15 @@ public final class AuthInterceptor implements ServerInterceptor {
     private final Authenticator authenticator;
     private final @Nullable AuditLog auditLog;
     private final AccessRules rules;
-    private final Semaphore waitingBytes = new Semaphore(MAX_WAITING_BYTES);
+    private final ChargedCall.Budgets budgets;
+    private final LogThrottle overdrafts = new LogThrottle();
+
+    /**
+     * What calls may use.
+     *
+     * @param callMemory heap memory for open calls and what they hold
+     */
+    public record Limits(int maxTxnOperations, FairBudget callMemory) {}
 
     /**
      * Creates the interceptor for these services.
@@ -63,11 +78,17 @@ public final class AuthInterceptor implements ServerInterceptor {
             MemberContext member,
             Authenticator authenticator,
             Optional<AuditLog> auditLog,
-            int maxTxnOperations) {
+            Limits limits) {
         this.member = member;
         this.authenticator = authenticator;
         this.auditLog = auditLog.orElse(null);
-        this.rules = new AccessRules(maxTxnOperations);
+        this.rules = new AccessRules(limits.maxTxnOperations());
+        this.budgets = new ChargedCall.Budgets(
+                limits.callMemory(),
+                new FairBudget(PlatformDependent.maxDirectMemory() / 4),
+                response -> response instanceof EncodedMessage encoded
+                        ? encoded.sizeBytes()
+                        : ((Message) response).getSerializedSize());
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(rules::of));
     }
 
@@ -79,19 +100,53 @@ public final class AuthInterceptor implements ServerInterceptor {
         CallAudit audit = auditLog == null
                 ? null
                 : new CallAudit(auditLog, method.getFullMethodName(), credentials, member.auth());
-        AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(call, member, rules.of(method), credentials, audit);
-        return new AuthorizingListener<>(authorized, credentials, next.startCall(authorized, headers));
+        Http2Call http2 = Http2Call.current();
+        EventExecutor loop =
+                Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);
+        Tenant tenant = credentials.tenant(member.auth());
+        ChargedCall<Q, A> charged = new ChargedCall<>(
+                call, tenant, budgets, http2 == null ? new Transport(call, loop, null) : http2.transport());
+        AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit);
+        if (!charged.tryAdmit(headers)) {
+            refuseOverdraft(authorized);
+            return new ServerCall.Listener<>() {};
+        }
+        if (http2 != null) {
+            http2.admit(tenant);
+        }
+        Context context = charged.addTo(credentials.newContext());
+        Context previous = context.attach();
+        try {
+            return charged.listen(
+                    new AuthorizingListener<>(authorized, context, loop, next.startCall(authorized, headers)));
+        } catch (RuntimeException failure) {
+            charged.release();
+            throw failure;
+        } finally {
+            context.detach(previous);
+        }
+    }
+
+    private void refuseOverdraft(AuthorizedCall<?, ?> call) {
+        long count = overdrafts.eventsToLog();
+        if (count > 0) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "refused calls that exceed a share of the memory: {0} calls, the last one of {1}",
+                    count,
+                    call.charged().account().tenant());
+        }
+        call.refuse(call.overdrawn());
     }
 
     /** Passes the allowed requests on. The service sees a refused call as a cancelled one. */
     private final class AuthorizingListener<Q> extends ServerCall.Listener<Q> {
         private final AuthorizedCall<Q, ?> call;
-        private final ClientCredentials credentials;
+        private final Context context;
         private final ServerCall.Listener<Q> service;
 
         /** The event loop of the call. A wait ends on a thread of Raft, which must not do the work of clients. */
-        private final Executor loop =
-                Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), ForkJoinPool.commonPool());
+        private final Executor loop;
 
         /**
          * Orders gRPC's callbacks and the end of a wait, which comes from another thread. Null until the first wait.
@@ -102,9 +157,10 @@ public final class AuthInterceptor implements ServerInterceptor {
         private boolean isHalfClosePending;
         private boolean isCancelled;
 
-        AuthorizingListener(AuthorizedCall<Q, ?> call, ClientCredentials credentials, ServerCall.Listener<Q> service) {
+        AuthorizingListener(AuthorizedCall<Q, ?> call, Context context, Executor loop, ServerCall.Listener<Q> service) {
             this.call = call;
-            this.credentials = credentials;
+            this.context = context;
+            this.loop = loop;
             this.service = service;
         }
 
@@ -124,11 +180,23 @@ public final class AuthInterceptor implements ServerInterceptor {
                     call.end(Status.INTERNAL.withDescription("Too many requests"), new Metadata());
                     return;
                 }
+                identifyAgain();
+                if (!call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
+                    refuseOverdraft(call);
+                    return;
+                }
                 Optional<RequestRejectedException> refusal = call.authorize(request);
                 if (refusal.isEmpty() || !mayBeDueToLag(refusal.get().error()) || !catchUp(request)) {
                     deliver(request, refusal);
                 }
             });
+        }
+
+        /** A member that lagged behind a login may know the token by now. */
+        private void identifyAgain() {
+            if (call.charged().account().tenant().isAnonymous()) {
+                call.charged().moveTo(call.credentials().tenant(member.auth()));
+            }
         }
 
         private boolean mayBeDueToLag(EtcdError error) {
@@ -138,9 +206,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
         /** Starts to wait for the second check. Returns false if there will be none. */
         private boolean catchUp(Q request) {
-            int bytes = (int) Math.min(
-                    MAX_WAITING_BYTES / 2, PARSED_WEIGHT * (((MessageLite) request).getSerializedSize() + 32L));
-            if (member.status().leader() == 0 || !waitingBytes.tryAcquire(bytes)) {
+            if (member.status().leader() == 0) {
                 return false;
             }
             if (serial == null) {
@@ -148,11 +214,12 @@ public final class AuthInterceptor implements ServerInterceptor {
                         call.end(GrpcResponder.toStatusException(failure).getStatus(), new Metadata()));
             }
             isWaiting = true;
+            call.charged().retain();
             Future<?> unused = member.reads()
                     .confirm()
                     .whenCompleteAsync(
                             (confirmed, failure) -> {
-                                waitingBytes.release(bytes);
+                                call.charged().release();
                                 inOrder(() -> resume(request));
                             },
                             loop);
@@ -161,6 +228,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
         private void resume(Q request) {
             isWaiting = false;
+            identifyAgain();
             deliver(request, call.authorize(request));
             if (isHalfClosePending) {
                 halfClose();
@@ -193,7 +261,13 @@ public final class AuthInterceptor implements ServerInterceptor {
         private void halfClose() {
             isHalfClosePending = isWaiting;
             if (!isWaiting && !isCancelled && !call.isEnded()) {
-                credentials.newContext().run(service::onHalfClose);
+                call.startServing();
+                try {
+                    context.run(service::onHalfClose);
+                } catch (RuntimeException | Error failure) {
+                    call.stopServing();
+                    throw failure;
+                }
             }
         }
 

@@ -2,6 +2,7 @@ package dev.pharos.server.rpc;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
@@ -10,12 +11,21 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.rpc.AccessRules.AccessRule;
+import dev.pharos.wire.budget.ChargedCall;
+import dev.pharos.wire.budget.Tenant;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.authpb.User;
+import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.pharos.wire.proto.etcdserverpb.PutResponse;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.v3electionpb.CampaignResponse;
+import dev.pharos.wire.proto.v3lockpb.LockResponse;
 import dev.pharos.wire.value.Bytes;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
@@ -32,6 +42,13 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     private static final Status PERMISSIONS_CHANGED = Status.UNAVAILABLE.withDescription(
             "the user's permissions or password have changed; create the watches again");
 
+    /** What the objects of a list take for each of its bytes. */
+    private static final int RESPONSE_WEIGHT = 4;
+
+    /** Shorter responses leave the heap at once. */
+    private static final int UNCOUNTED_BYTES = 4096;
+
+    private final ChargedCall<Q, A> charged;
     private final MemberContext member;
     private final AccessRule<Q> rule;
     private final ClientCredentials credentials;
@@ -40,6 +57,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     /** The state that was checked last. Guarded by {@code this}, like the fields below. */
     private @Nullable AuthState checked;
 
+    private boolean isServing;
     private @Nullable Q read;
     private String watcher = "";
     private Optional<ByteString> watcherPassword = Optional.empty();
@@ -48,12 +66,13 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     private @Nullable UserPermissions watched;
 
     AuthorizedCall(
-            ServerCall<Q, A> call,
+            ChargedCall<Q, A> call,
             MemberContext member,
             AccessRule<Q> rule,
             ClientCredentials credentials,
             @Nullable CallAudit audit) {
         super(call);
+        this.charged = call;
         this.member = member;
         this.rule = rule;
         this.credentials = credentials;
@@ -118,13 +137,64 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
                 member.authorizer(credentials)
                         .requireLeaseKeys(Access.READ, Lists.transform(lease.getKeysList(), Bytes::fromByteString));
             }
+            if (isServing && message instanceof Message response && !tryHold(response)) {
+                throw overdrawn();
+            }
         } catch (RequestRejectedException refusal) {
             refuse(refusal);
         }
         if (audit != null) {
             audit.onResponse(message);
         }
+        stopServing();
         super.sendMessage(message);
+    }
+
+    /** A long response stays in the heap until the client reads it. Those of writes have their memory already. */
+    private boolean tryHold(Message response) {
+        return response instanceof PutResponse
+                || response instanceof DeleteRangeResponse
+                || response instanceof TxnResponse
+                || response instanceof LockResponse
+                || response instanceof CampaignResponse
+                || response.getSerializedSize() <= UNCOUNTED_BYTES
+                || charged.account().tryCharge((long) RESPONSE_WEIGHT * response.getSerializedSize());
+    }
+
+    ClientCredentials credentials() {
+        return credentials;
+    }
+
+    ChargedCall<Q, A> charged() {
+        return charged;
+    }
+
+    RequestRejectedException overdrawn() {
+        return new RequestRejectedException(
+                EtcdError.TOO_MANY_REQUESTS,
+                "the open calls and watches of " + charged.account().tenant()
+                        + " fill its share of the member's memory; end some, or raise PHAROS_HEAP");
+    }
+
+    /** The service holds the request of a unary call until it responds, also if the client cancels the call. */
+    synchronized void startServing() {
+        if (getMethodDescriptor().getType() == MethodType.UNARY) {
+            isServing = true;
+            charged.retain();
+        }
+        if (getMethodDescriptor()
+                .getFullMethodName()
+                .equals(AuthGrpc.getAuthenticateMethod().getFullMethodName())) {
+            // A whole fleet may log in at once. The authenticator has a limit of its own, and throttles failures.
+            charged.moveTo(new Tenant(Tenant.Kind.ADDRESS, credentials.address()));
+        }
+    }
+
+    synchronized void stopServing() {
+        if (isServing) {
+            isServing = false;
+            charged.release();
+        }
     }
 
     void refuse(RequestRejectedException refusal) {
@@ -142,6 +212,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     public synchronized void close(Status status, Metadata trailers) {
         auditEnd(status);
         read = null;
+        stopServing();
         super.close(status, trailers);
     }
 

@@ -4,6 +4,7 @@ import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.wire.budget.ChargedCall;
 import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
@@ -68,7 +69,8 @@ final class GrpcResponder {
      * the first request of the call returns, because gRPC accepts the handlers only until then.
      */
     static MemoryReservation trackMemory(ResponseMemoryBudget budget, StreamObserver<?> call) {
-        MemoryReservation reservation = budget.reserve();
+        MemoryReservation reservation =
+                budget.reserve(ChargedCall.currentAccount().tenant());
         ServerCallStreamObserver<?> server = (ServerCallStreamObserver<?>) call;
         server.setOnCloseHandler(reservation::responseSent);
         server.setOnCancelHandler(reservation::responseSent);

@@ -6,6 +6,7 @@ import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.rpc.message.EncodedMessage;
 import dev.pharos.server.rpc.message.EncodedMessageMarshaller;
+import dev.pharos.wire.budget.ChargedCall;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
@@ -81,7 +82,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private KvOperations ofCaller() {
-        return kv.onBehalfOf(ClientCredentials.current());
+        return kv.onBehalfOf(
+                ClientCredentials.current(), ChargedCall.currentAccount().tenant());
     }
 
     /** Parses all transactions that {@link TxnValidator} accepts, and rejects deeper ones with the same error. */

@@ -17,6 +17,8 @@ import dev.pharos.server.rpc.message.EncodedMessage;
 import dev.pharos.server.rpc.message.LargeRangeResponseMessage;
 import dev.pharos.server.rpc.message.RangeChunkMessage;
 import dev.pharos.server.rpc.message.RangeResponseMessage;
+import dev.pharos.wire.budget.ChargedCall;
+import dev.pharos.wire.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.value.Bytes;
@@ -38,8 +40,11 @@ public final class RangeCallHandler {
 
     private static final long MAX_INLINE_BYTES = 1 << 20;
 
+    /** Shorter responses leave the heap at once. */
+    private static final long UNCOUNTED_BYTES = 4096;
+
     private final KvOperations kv;
-    private final Executor worker;
+    private final FairExecutor workers;
     private final int chunkBytes;
 
     /**
@@ -47,9 +52,9 @@ public final class RangeCallHandler {
      *
      * @param chunkBytes the approximate size of the chunks of a streamed range
      */
-    public RangeCallHandler(KvOperations kv, Executor worker, int chunkBytes) {
+    public RangeCallHandler(KvOperations kv, FairExecutor workers, int chunkBytes) {
         this.kv = kv;
-        this.worker = worker;
+        this.workers = workers;
         this.chunkBytes = chunkBytes;
     }
 
@@ -72,16 +77,29 @@ public final class RangeCallHandler {
         RangeQuery query = RangeQueryMapper.of(request);
         ReadView view = kv.view();
         ResponseHeader header = kv.member().header(view.revision());
+        Optional<EncodedMessage> built = Optional.empty();
         if (query.range().isSingle() || ReadCost.isLookup(query, view)) {
-            return CompletableFuture.completedFuture(new RangeResponseMessage(header, view.range(query)));
+            built = Optional.of(new RangeResponseMessage(header, view.range(query)));
+        } else if (ReadCost.inKeyOrder(query) && ReadCost.isNewest(query, view)) {
+            built = readInline(query, view, header);
         }
-        if (ReadCost.inKeyOrder(query) && ReadCost.isNewest(query, view)) {
-            Optional<EncodedMessage> small = readInline(query, view, header);
-            if (small.isPresent()) {
-                return CompletableFuture.completedFuture(small.get());
-            }
+        if (built.isPresent() && tryHold(built.get().sizeBytes(), reservation)) {
+            return CompletableFuture.completedFuture(built.get());
         }
-        return CompletableFuture.supplyAsync(() -> readOnWorker(query, view, header, reservation), worker);
+        return CompletableFuture.supplyAsync(
+                () -> readOnWorker(query, view, header, reservation), workers.of(reservation.tenant()));
+    }
+
+    /** A response that is built stays in the heap until the client reads it. Without room, it is read again later. */
+    private static boolean tryHold(long bytes, MemoryReservation reservation) {
+        if (bytes <= UNCOUNTED_BYTES) {
+            return true;
+        }
+        boolean hasRoom = reservation.tryAcquire(bytes);
+        if (hasRoom) {
+            reservation.responseBuilt();
+        }
+        return hasRoom;
     }
 
     /** Returns the response if the range is small. The size of a range is only known after reading it. */
@@ -144,6 +162,7 @@ public final class RangeCallHandler {
             GrpcResponder.send(call, () -> respondWhole(request, call).thenApply(RangeStreamCall::asSingleChunk));
             return;
         }
+        Executor worker = workers.of(ChargedCall.currentAccount().tenant());
         RangeStreamCall streamCall = new RangeStreamCall(kv, query, streaming, worker, chunkBytes);
         streaming.setOnReadyHandler(streamCall::sendMore);
         CompletionStage<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()));

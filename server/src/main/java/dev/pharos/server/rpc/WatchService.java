@@ -7,6 +7,7 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.server.rpc.message.EncodedMessage;
 import dev.pharos.server.rpc.message.EncodedMessageMarshaller;
+import dev.pharos.wire.budget.ChargedCall;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import io.grpc.Metadata;
@@ -53,7 +54,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 : LeaderRequirement.NOT_NEEDED;
         WatchCall watch = new WatchCall(call, origin);
         try {
-            watch.start(hub.openStream(watch, new WatchStreamOptions(need)));
+            watch.start(hub.openStream(watch, new WatchStreamOptions(need, ChargedCall.currentAccount())));
         } catch (RequestRejectedException rejectedException) {
             call.close(rejectedException.error().toStatus(), new Metadata());
         }

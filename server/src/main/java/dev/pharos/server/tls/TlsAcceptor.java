@@ -120,7 +120,7 @@ public record TlsAcceptor(TlsContext context, Plaintext plaintext, ReceiveBudget
 
         BudgetedSslHandler(ChannelHandlerContext ctx, SSLEngine engine) {
             super(engine, firstHandshakeOnly(ctx.channel()));
-            this.account = budget.open(ctx.executor(), ctx::close);
+            this.account = budget.open(ctx.channel(), ctx::close);
             ctx.channel().closeFuture().addListener(closed -> account.setHeldBytes(0));
             handshakeFuture().addListener(done -> {
                 helloBytes = 0;

@@ -9,9 +9,9 @@ import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.server.receive.ReceiveBudget;
+import dev.pharos.wire.budget.FairExecutor;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** Handles the requests under {@code /v2/}. Thread-safe. */
 public final class V2Api implements RequestHandler, AutoCloseable {
@@ -34,7 +34,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
             V2PeerStatistics peers,
             Authenticator authenticator,
             Optional<AuditLog> auditLog,
-            Executor readers,
+            FairExecutor readers,
             int maxRequestBytes,
             long responseBytes) {}
 
@@ -61,7 +61,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
     public V2Api(Context context) {
         V2UserStore users = new V2UserStore(context.keys());
         V2MembersHandler members = new V2MembersHandler(context.keys().member(), context.cluster());
-        this.keys = new V2KeysHandler(context.keys(), context.readers(), context.responseBytes() / 2);
+        this.keys = new V2KeysHandler(context.keys(), context.readers(), context.responseBytes());
         this.auth = new V2AuthHandler(users, context.authenticator());
         V2StatsHandler stats = new V2StatsHandler(context.keys(), context.peers(), this::watchCount);
         int maxFormBytes =

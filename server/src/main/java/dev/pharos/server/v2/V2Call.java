@@ -18,6 +18,7 @@ import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.v2.V2Authorizer.DeniedException;
 import dev.pharos.server.v2.V2Authorizer.Login;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.KeyRange;
@@ -150,6 +151,10 @@ final class V2Call extends BodyAggregator {
         return login;
     }
 
+    Tenant tenant() {
+        return Tenant.of(login == null ? "" : login.user(), exchange.remoteAddress());
+    }
+
     /** Runs a step, and responds with the error if it throws. */
     void run(Runnable step) {
         try {
@@ -221,7 +226,7 @@ final class V2Call extends BodyAggregator {
             return () -> {};
         }
         Future<?> deadline = exchange.schedule(exchange::abort, SEND_TIMEOUT);
-        ReceiveAccount account = shared.unsent().open(exchange.executor(), exchange::abort);
+        ReceiveAccount account = shared.unsent().open(tenant(), exchange.executor(), exchange::abort);
         account.setHeldBytes(bytes);
         return () -> {
             deadline.cancel(false);

@@ -13,6 +13,9 @@ import dev.pharos.kvstore.v2store.V2Store.Found;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.v2.V2Authorizer.DeniedException;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.FairExecutor;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,17 +46,17 @@ final class V2KeysHandler implements V2Api.Handler {
     private record SharedEncoding(long index, CompletableFuture<EncodedEvent> result) {}
 
     private final V2Operations operations;
-    private final Executor readers;
-    private final Semaphore eventBytes;
+    private final FairExecutor readers;
+    private final FairBudget memory;
     private final Set<WatchResponse> watches = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     /** All watchers of a key ask for the same event at about the same time. */
     private volatile @Nullable SharedEncoding lastEncoded;
 
-    /** @param maxEventBytes the memory for events that wait to be encoded */
-    V2KeysHandler(V2Operations operations, Executor readers, long maxEventBytes) {
-        this.eventBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, maxEventBytes));
+    /** @param memoryBytes for writes that wait to be applied, and events that wait to be encoded */
+    V2KeysHandler(V2Operations operations, FairExecutor readers, long memoryBytes) {
+        this.memory = new FairBudget(memoryBytes);
         this.operations = operations;
         this.readers = readers;
     }
@@ -67,7 +69,7 @@ final class V2KeysHandler implements V2Api.Handler {
         call.setKey(request.path().toKey(), request.scope());
         call.login().requireKey(request, () -> operations.store().find(request.path()));
         if (request.isWrite()) {
-            write(call, request);
+            write(call, request, body.length);
         } else if (request.fields().getQuorum() && call.head().isGet()) {
             call.await(operations.member().reads().confirm(), confirmed -> read(call, request));
         } else if (request.fields().getWait()) {
@@ -77,10 +79,18 @@ final class V2KeysHandler implements V2Api.Handler {
         }
     }
 
-    private void write(V2Call call, V2KeyRequest request) {
+    private void write(V2Call call, V2KeyRequest request, int bodyBytes) {
+        Account account = memory.open(call.tenant());
+        if (!account.tryCharge(2L * bodyBytes + call.exchange().headBytes())) {
+            throw new RequestRejectedException(
+                    EtcdError.TOO_MANY_REQUESTS,
+                    "the open writes of " + call.tenant() + " fill its share of the memory");
+        }
         boolean omitsNodes = request.omitsNodes();
-        CompletableFuture<Supplier<EncodedEvent>> response = operations
-                .write(request.fields().toBuilder())
+        CompletableFuture<Supplier<EncodedEvent>> response = CompletableFuture.completedFuture(
+                        request.fields().toBuilder())
+                .thenCompose(operations::write)
+                .whenComplete((event, failure) -> account.close())
                 .thenCompose(event -> prepareResponse(event, omitsNodes, call));
         call.await(response, encoding -> {
             EncodedEvent event = encoding.get();
@@ -111,15 +121,16 @@ final class V2KeysHandler implements V2Api.Handler {
         if (bytes <= ReceiveBudget.UNCOUNTED_BYTES) {
             return CompletableFuture.completedFuture(encoding.get());
         }
-        if (!eventBytes.tryAcquire(bytes)) {
+        Account account = memory.open(call.tenant());
+        if (!account.tryCharge(2L * bytes)) {
             return CompletableFuture.failedFuture(responseDropped());
         }
         try {
             Executor loop = call.exchange().executor();
-            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers : loop)
-                    .whenCompleteAsync((encoded, failure) -> eventBytes.release(bytes), loop);
+            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers.of(call.tenant()) : loop)
+                    .whenCompleteAsync((encoded, failure) -> account.close(), loop);
         } catch (RejectedExecutionException overloaded) {
-            eventBytes.release(bytes);
+            account.close();
             return CompletableFuture.failedFuture(responseDropped());
         }
     }
@@ -195,7 +206,7 @@ final class V2KeysHandler implements V2Api.Handler {
         void sendNextPage() {
             try {
                 if (call.exchange().isConnected()) {
-                    call.await(CompletableFuture.supplyAsync(this::readPage, readers), this::send);
+                    call.await(CompletableFuture.supplyAsync(this::readPage, readers.of(call.tenant())), this::send);
                 } else {
                     close();
                 }

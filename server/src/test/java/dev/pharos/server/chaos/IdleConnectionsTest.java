@@ -41,7 +41,7 @@ class IdleConnectionsTest {
                 PREFACE + NO_SETTINGS,
                 PREFACE + NO_SETTINGS,
                 PREFACE + NO_SETTINGS,
-                "GET /version HTTP/1.1\r\nHost: x\r\n\r\n");
+                "GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n");
         assertThat(open).isGreaterThanOrEqualTo(CONNECTIONS);
     }
 

@@ -82,7 +82,7 @@ class OpenFilesTest {
                     new Socket(InetAddress.getLoopbackAddress(), setting.ports().peer())) {
                 member.setSoTimeout(TIMEOUT_MILLIS);
                 member.getOutputStream()
-                        .write("GET /members HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                        .write("GET /members HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 assertThat(isServed(member)).as(server::describe).isTrue();
             }
         } finally {

@@ -80,13 +80,13 @@ public final class RandomInput {
     private void post(WireBytes words) {
         byte[] body = noise(300);
         long length = random.nextInt(4) == 0 ? random.nextLong() : body.length;
-        words.say("POST " + any(PATHS) + " HTTP/1.1\r\nHost: x\r\nContent-Type: " + any(TYPES) + "\r\nContent-Length: "
-                        + length + "\r\n\r\n")
+        words.say("POST " + any(PATHS) + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: " + any(TYPES)
+                        + "\r\nContent-Length: " + length + "\r\n\r\n")
                 .say(body);
     }
 
     private void chunks(WireBytes words) {
-        words.say("POST " + any(PATHS) + " HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
+        words.say("POST " + any(PATHS) + " HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
         for (int i = random.nextInt(4); i >= 0; i--) {
             byte[] chunk = noise(50);
             words.say(Integer.toHexString(chunk.length) + "\r\n").say(chunk).say("\r\n");
@@ -97,7 +97,7 @@ public final class RandomInput {
     private void websocket(WireBytes words) {
         List<String> lines = List.of(
                 "GET /v3/watch HTTP/1.1",
-                "Host: x",
+                "Host: localhost",
                 "Upgrade: websocket",
                 "Connection: Upgrade",
                 "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",

@@ -219,12 +219,12 @@ class SmallHeapTest {
         try (TestServerProcess server = TestServerProcess.start(setting);
                 Connection client = connect(setting)) {
             for (int i = 0; i < 12_000; i += 100) {
-                client.kv().txn(longKeys(i, 1));
+                client.kv().txn(keys(i, 1, 700));
             }
             for (int round = 0; round < 15; round++) {
                 // Changes some keys in each part of the index.
                 for (int i = 0; i < 12_000; i += 400) {
-                    client.kv().txn(longKeys(i, 4));
+                    client.kv().txn(keys(i, 4, 700));
                 }
                 assertThat(client.kv().txn(txn(op(first))).getResponsesCount())
                         .as(server::describe)
@@ -234,20 +234,20 @@ class SmallHeapTest {
         }
     }
 
-    /** Returns a transaction that puts a hundred long keys. */
-    private static TxnRequest longKeys(int first, int step) {
+    /** Returns a transaction that puts a hundred keys. */
+    private static TxnRequest keys(int first, int step, int length) {
         TxnRequest.Builder some = TxnRequest.newBuilder();
         for (int i = 0; i < 100; i++) {
-            some.addSuccess(op(put(first + i * step + "-".repeat(700), "")));
+            some.addSuccess(op(put(first + i * step + "-".repeat(length), "")));
         }
         return some.build();
     }
 
-    /** Adds long keys until the server rejects them for lack of memory. Returns their number. */
+    /** Adds keys until the server rejects them for lack of memory. Returns their number. */
     private static long fillWithKeys(TestServerProcess server, Connection client) {
         for (int keys = 0; ; keys += 100) {
             try {
-                client.kv().txn(longKeys(keys, 1));
+                client.kv().txn(keys(keys, 1, 240));
             } catch (StatusRuntimeException refused) {
                 assertThat(refused.getStatus().getDescription())
                         .as(server::describe)

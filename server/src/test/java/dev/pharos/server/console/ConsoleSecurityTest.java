@@ -10,9 +10,12 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -226,6 +229,37 @@ class ConsoleSecurityTest {
             }
             root.call("auth/user/changepw", "{'name':'bob','password':'another'}");
             lines.forEachRemaining(later -> assertThat(later).doesNotContain("\"current\""));
+        }
+    }
+
+    @Test
+    void a_filter_is_short() {
+        String filter = IntStream.range(0, 21).mapToObj(term -> "z" + term).collect(Collectors.joining("+"));
+
+        assertThat(root.get("/ui/api/services?filter=" + filter).body()).contains("a filter may have 20 words");
+    }
+
+    @Test
+    void one_user_cannot_take_all_open_pages() throws IOException {
+        String token = anonymous
+                .call("auth/authenticate", "{'name':'ada','password':'secret'}")
+                .get("token")
+                .getAsString();
+        String headers = "text/event-stream\r\nAuthorization: " + token + "\r\nPadding: " + "x".repeat(30_000);
+        List<Socket> pages = new ArrayList<>();
+        try {
+            int status = 200;
+            while (status == 200 && pages.size() < 500) {
+                pages.add(anonymous.sendRaw("/ui/api/keys", "localhost", headers));
+                status = ConsoleClient.statusOf(pages.get(pages.size() - 1));
+            }
+
+            assertThat(status).isEqualTo(503);
+            root.follow("keys").close();
+        } finally {
+            for (Socket page : pages) {
+                page.close();
+            }
         }
     }
 

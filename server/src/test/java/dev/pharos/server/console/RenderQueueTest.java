@@ -3,6 +3,7 @@ package dev.pharos.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.wire.budget.Tenant;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,20 +18,20 @@ class RenderQueueTest {
     @Test
     void one_user_can_take_neither_all_places_nor_all_turns() throws InterruptedException {
         CompletableFuture<Void> gate = new CompletableFuture<>();
-        CountDownLatch done = new CountDownLatch(5);
+        CountDownLatch done = new CountDownLatch(6);
         List<String> order = new CopyOnWriteArrayList<>();
         try (RenderQueue queue = new RenderQueue("test", 1)) {
-            Consumer<String> submit = user -> queue.submit(user, 1 << 20, () -> {
+            Consumer<String> submit = user -> queue.submit(new Tenant(Tenant.Kind.USER, user), 1 << 20, () -> {
                 gate.join();
                 order.add(user);
                 done.countDown();
             });
-            Collections.nCopies(4, "greedy").forEach(submit);
+            Collections.nCopies(5, "greedy").forEach(submit);
             assertThatThrownBy(() -> submit.accept("greedy")).hasMessageContaining("busy");
             submit.accept("modest");
             gate.complete(null);
             done.await();
         }
-        assertThat(order).containsExactly("greedy", "modest", "greedy", "greedy", "greedy");
+        assertThat(order).containsExactly("greedy", "modest", "greedy", "greedy", "greedy", "greedy");
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 enum HttpAttack implements Attack {
     /** JSON requests that are never complete, on many connections. */
     UNFINISHED_JSON(target -> target.clients(100, socket -> {
-        say(socket, "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nContent-Length: 4194304\r\n\r\n{\"key\":\"");
+        say(socket, "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 4194304\r\n\r\n{\"key\":\"");
         fill(socket, 4_000_000);
     })),
 
@@ -20,7 +20,9 @@ enum HttpAttack implements Attack {
     EMPTY_OPERATIONS(target -> target.clients(16, socket -> {
         String request = "{\"success\":[" + "{},".repeat(1_300_000) + "{}]}";
         while (!target.isOver()) {
-            say(socket, "POST /v3/kv/txn HTTP/1.1\r\nHost: x\r\nContent-Length: " + request.length() + "\r\n\r\n");
+            say(
+                    socket,
+                    "POST /v3/kv/txn HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + request.length() + "\r\n\r\n");
             say(socket, request);
         }
     })),
@@ -29,7 +31,7 @@ enum HttpAttack implements Attack {
     HEADS_BEHIND_A_WATCH(target -> target.clients(100, socket -> {
         watch(socket, "");
         while (!target.isOver()) {
-            say(socket, "GET /version HTTP/1.1\r\nHost: x\r\n");
+            say(socket, "GET /version HTTP/1.1\r\nHost: localhost\r\n");
             for (int i = 0; i < 8; i++) {
                 say(socket, "X-" + i + ": " + "a".repeat(30_000) + "\r\n");
             }
@@ -41,7 +43,7 @@ enum HttpAttack implements Attack {
     REQUESTS_BEHIND_A_WATCH(target -> target.clients(100, socket -> {
         watch(socket, "");
         while (!target.isOver()) {
-            say(socket, "GET / HTTP/1.1\r\nHost:x\r\n\r\n".repeat(1_000));
+            say(socket, "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1_000));
         }
     })),
 
@@ -56,13 +58,13 @@ enum HttpAttack implements Attack {
 
     /** Trailers that are never complete. */
     ENDLESS_TRAILERS(target -> target.clients(600, socket -> {
-        say(socket, "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n");
+        say(socket, "POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n");
         say(socket, "a:b\r\n".repeat(6_000));
     })),
 
     /** Chunks of one byte, each with a long extension. */
     REMARKS_ON_CHUNKS(target -> target.clients(20, socket -> {
-        say(socket, "POST /v3/kv/put HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
+        say(socket, "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n");
         while (!target.isOver()) {
             say(socket, "1;a=" + "b".repeat(15_000) + "\r\n \r\n");
         }
@@ -71,7 +73,7 @@ enum HttpAttack implements Attack {
     /** Repeated requests for long pages whose responses are never read. */
     UNREAD_PAGES(target -> target.clients(20, socket -> {
         while (!target.isOver()) {
-            say(socket, "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".repeat(100));
+            say(socket, "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(100));
         }
     })),
 
@@ -133,6 +135,14 @@ enum HttpAttack implements Attack {
         target.clients(300, socket -> say(socket, v2Put("big?refresh=true&ttl=600", 0)));
     })),
 
+    /** Pages of the console that are expensive to render, and never read. */
+    UNREAD_CONSOLE_PAGES(target -> target.clients(
+            300,
+            socket -> say(
+                    socket,
+                    "GET /ui/api/services?filter=a+b+" + socket.getLocalPort()
+                            + " HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n"))),
+
     /** Requests that arrive one byte at a time, with pauses. */
     SLOW_HEADS(target -> target.clients(600, socket -> {
         for (String next = "GET /"; !target.isOver(); next = "x") {
@@ -158,7 +168,8 @@ enum HttpAttack implements Attack {
         String body = "{\"create_request\":{\"key\":\"aG9zdGlsZQ==\"}}";
         say(
                 socket,
-                "POST /v3/watch HTTP/1.1\r\nHost: x\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n");
+                "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\n" + headers + "Content-Length: " + body.length()
+                        + "\r\n\r\n");
         say(socket, body);
     }
 
@@ -168,7 +179,7 @@ enum HttpAttack implements Attack {
                 String.join(
                         "\r\n",
                         "GET /v3/watch HTTP/1.1",
-                        "Host: x",
+                        "Host: localhost",
                         "Upgrade: websocket",
                         "Connection: Upgrade",
                         "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
@@ -178,11 +189,12 @@ enum HttpAttack implements Attack {
     }
 
     private static String v2Get(String key) {
-        return "GET /v2/keys/" + key + " HTTP/1.1\r\nHost: x\r\n\r\n";
+        return "GET /v2/keys/" + key + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
     }
 
     private static String v2Put(String key, int length) {
-        return "PUT /v2/keys/" + key + " HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-www-form-urlencoded\r\n"
+        return "PUT /v2/keys/" + key
+                + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded\r\n"
                 + "Content-Length: " + length + "\r\n\r\n";
     }
 }

@@ -79,14 +79,14 @@ enum PeerAttack implements Attack {
     /** Sends the headers of a request between members. The server reveals the cluster id that they need. */
     private static void post(Socket socket, String path, String from, int length) throws IOException {
         try (Socket other = new Socket(socket.getInetAddress(), socket.getPort())) {
-            say(other, "GET /members HTTP/1.1\r\nHost: x\r\n\r\n");
+            say(other, "GET /members HTTP/1.1\r\nHost: localhost\r\n\r\n");
             Matcher cluster = CLUSTER.matcher(SocketIo.readHead(other));
             if (!cluster.find()) {
                 throw new IOException("the server does not say which cluster it belongs to");
             }
             say(
                     socket,
-                    "POST " + path + " HTTP/1.1\r\nHost: x\r\nX-Server-From: " + from
+                    "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nX-Server-From: " + from
                             + "\r\nX-Server-Version: 3.6.6\r\nX-Min-Cluster-Version: 3.0.0\r\nX-Etcd-Cluster-ID: "
                             + cluster.group(1) + "\r\nContent-Length: " + length + "\r\n\r\n");
         }

@@ -3,7 +3,10 @@ package dev.pharos.server.listen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.listen.fakes.FakeServer;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,10 @@ class ConnectionLimitTest {
             new ConnectionLimit(2, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REFUSE, refused::incrementAndGet);
 
     private ListenerGroup listen(ListenerProtocols protocols, EventLoops loops) {
+        return listen(protocols, loops, limit);
+    }
+
+    private static ListenerGroup listen(ListenerProtocols protocols, EventLoops loops, ConnectionLimit limit) {
         ListenOptions loopback = ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", 0)), 1 << 20);
         return ListenerGroup.start(loopback, address -> protocols, loops, limit);
     }
@@ -48,6 +55,30 @@ class ConnectionLimitTest {
             }
         } finally {
             both.stop(Duration.ZERO);
+            http.stop(Duration.ZERO);
+            loops.close();
+        }
+    }
+
+    @Test
+    void one_address_leaves_some_connections_for_others() throws Exception {
+        EventLoops loops = EventLoops.start(1, "limit-test");
+        ConnectionLimit shared = new ConnectionLimit(64, Integer.MAX_VALUE, ConnectionLimit.WhenFull.REFUSE, () -> {});
+        ListenerGroup http = listen(ListenerProtocols.httpOnly(EchoPathHandler::install), loops, shared);
+        List<Socket> greedy = new ArrayList<>();
+        try {
+            for (int i = 0; i < 70; i++) {
+                greedy.add(new Socket(
+                        InetAddress.getLoopbackAddress(), http.port(), InetAddress.getByName("127.0.0.2"), 0));
+            }
+            try (RawConnection modest = new RawConnection(http.port())) {
+                assertThat(modest.send(REQUEST).readThrough("/hello")).endsWith("/hello");
+            }
+            assertThat(shared.openConnections()).isGreaterThan(56);
+        } finally {
+            for (Socket socket : greedy) {
+                socket.close();
+            }
             http.stop(Duration.ZERO);
             loops.close();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.wire.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -49,7 +50,7 @@ class ResponseFlowControlTest {
     /** One permit per call that the server cancelled. */
     private final Semaphore cancelled = new Semaphore(0);
 
-    private ListenerGroup listener = start(ResponseLimits.defaults(workers));
+    private ListenerGroup listener = start(ResponseLimits.defaults(new FairExecutor(workers, 100)));
 
     /** Responds with a value whose length is the limit of the request. */
     private final class LongResponses extends KVGrpc.KVImplBase {
@@ -121,7 +122,7 @@ class ResponseFlowControlTest {
     @Test
     void clients_that_do_not_read_cannot_block_others_and_are_cancelled() throws Exception {
         listener.stop(Duration.ZERO);
-        listener = start(new ResponseLimits(workers, 4 << 20, Duration.ofSeconds(1)));
+        listener = start(new ResponseLimits(new FairExecutor(workers, 100), 8 << 20, Duration.ofSeconds(1)));
         ManagedChannel slowClient = dial();
         List<UnreadCall> unreadCalls = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -139,41 +140,6 @@ class ResponseFlowControlTest {
         }
         assertThat(KVGrpc.newBlockingStub(slowClient).range(request(LONG_RESPONSE)))
                 .isEqualTo(response(LONG_RESPONSE));
-    }
-
-    @Test
-    void one_connection_cannot_use_up_all_open_calls() throws Exception {
-        int max = 100;
-        Semaphore started = new Semaphore(0);
-        listener.stop(Duration.ZERO);
-        listener = start(
-                new ResponseLimits(workers, 4 << 20, Duration.ofSeconds(30), (long) max * GrpcRequestFilter.CALL_BYTES),
-                new KVGrpc.KVImplBase() {
-                    @Override
-                    public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
-                        if (request.getLimit() == 0) {
-                            responses.onNext(response(0));
-                            responses.onCompleted();
-                        } else {
-                            ((ServerCallStreamObserver<RangeResponse>) responses)
-                                    .setOnCancelHandler(cancelled::release);
-                            started.release();
-                        }
-                    }
-                }.bindService());
-        KVGrpc.KVFutureStub greedy = KVGrpc.newFutureStub(dial());
-        List<Future<RangeResponse>> open = new ArrayList<>();
-        for (int i = 0; i < max / 2; i++) {
-            open.add(greedy.range(request(1)));
-        }
-        started.acquire(open.size());
-        assertThatThrownBy(() -> greedy.range(request(0)).get())
-                .hasMessageContaining("UNKNOWN: etcdserver: too many requests");
-        assertThat(KVGrpc.newBlockingStub(dial()).range(request(0))).isEqualTo(response(0));
-
-        open.forEach(call -> call.cancel(true));
-        cancelled.acquire(open.size());
-        assertThat(greedy.range(request(0)).get()).isEqualTo(response(0));
     }
 
     /** A response that is read while it is sent. */
@@ -238,8 +204,9 @@ class ResponseFlowControlTest {
     @Test
     void responses_that_fail_for_lack_of_memory_release_their_share() throws Exception {
         listener.stop(Duration.ZERO);
-        listener =
-                start(new ResponseLimits(workers, 4 << 20, Duration.ofSeconds(10)), streaming((request, responses) -> {
+        listener = start(
+                new ResponseLimits(new FairExecutor(workers, 100), 8 << 20, Duration.ofSeconds(10)),
+                streaming((request, responses) -> {
                     ((ServerCallStreamObserver<StreamedResponse>) responses).setOnCancelHandler(() -> {});
                     responses.onNext(
                             new StreamedResponse(new FailingStream((int) request.getLimit()), new CountDownLatch(1)));
@@ -256,7 +223,7 @@ class ResponseFlowControlTest {
     void a_response_to_a_cancelled_call_is_closed() throws Exception {
         CompletableFuture<StreamObserver<StreamedResponse>> call = new CompletableFuture<>();
         listener.stop(Duration.ZERO);
-        listener = start(ResponseLimits.defaults(workers), streaming((request, responses) -> {
+        listener = start(ResponseLimits.defaults(new FairExecutor(workers, 100)), streaming((request, responses) -> {
             ((ServerCallStreamObserver<StreamedResponse>) responses).setOnCancelHandler(cancelled::release);
             call.complete(responses);
         }));

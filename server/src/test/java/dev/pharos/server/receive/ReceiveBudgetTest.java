@@ -2,10 +2,12 @@ package dev.pharos.server.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.wire.budget.Tenant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReceiveBudgetTest {
@@ -17,8 +19,16 @@ class ReceiveBudgetTest {
 
     /** Drops its data when it is refused, as every connection must. */
     private final class Connection {
-        private final ReceiveAccount account = budget.open(loop::add, this::drop);
+        private final ReceiveAccount account;
         private int refused;
+
+        Connection() {
+            this("client");
+        }
+
+        Connection(String user) {
+            account = budget.open(new Tenant(Tenant.Kind.USER, user), loop::add, this::drop);
+        }
 
         Connection buffers(int bytes) {
             account.setHeldBytes(bytes);
@@ -63,6 +73,17 @@ class ReceiveBudgetTest {
         assertThat(List.of(large.refused, middling.refused, small.refused)).containsExactly(1, 0, 0);
         assertThat(budget.heldBytes()).isEqualTo(41 * KIB);
         assertThat(refusals).containsExactly(60L * KIB);
+    }
+
+    @Test
+    void the_tenant_that_buffers_the_most_is_refused_although_its_connections_are_small() {
+        List<Connection> greedy = Stream.generate(() -> new Connection("greedy").buffers(10 * KIB))
+                .limit(8)
+                .toList();
+        Connection modest = new Connection("modest").buffers(30 * KIB);
+        runLoop();
+        assertThat(modest.refused).isZero();
+        assertThat(greedy).anyMatch(connection -> connection.refused > 0);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.pharos.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.wire.budget.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
@@ -18,7 +19,12 @@ class AccessRulesTest {
                 .addMethod(method, (call, headers) -> null)
                 .build();
 
-        assertThatThrownBy(() -> new AuthInterceptor(List.of(service), null, null, Optional.empty(), 128))
+        assertThatThrownBy(() -> new AuthInterceptor(
+                        List.of(service),
+                        null,
+                        null,
+                        Optional.empty(),
+                        new AuthInterceptor.Limits(128, new FairBudget(0))))
                 .hasMessageContaining("etcdserverpb.KV/New has no access rule");
     }
 }

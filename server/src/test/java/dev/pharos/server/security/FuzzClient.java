@@ -48,6 +48,18 @@ final class FuzzClient {
             "POST /members {\"peerURLs\":[\"http://127.0.0.1:1\"]}",
             "PUT /auth/users/root {\"user\":\"root\",\"password\":\"p\"}");
 
+    private static final List<String> CONSOLE_REQUESTS = List.of(
+            "GET /ui/api/keys?prefix=s&key=secret&revision=2 ",
+            "GET /ui/api/search?text=e&values=true ",
+            "GET /ui/api/services?folder=app&service=s&filter=tag%3Da+b ",
+            "GET /ui/api/leases?lease=2 ",
+            "GET /ui/api/coordination?time=2026-01-01T00:00:00Z ",
+            "GET /ui/api/haproxy?folder=app ",
+            "GET /ui/api/access ",
+            "GET /ui/../ui/index.html ",
+            "GET /sd/prometheus?folder=app&service=s ",
+            "POST /ui/session {\"name\":\"p\",\"password\":\"p\"}",
+            "POST /ui/v3/kv/range {\"key\":\"c2VjcmV0\"}");
     private static final List<String> PEER_REQUESTS = List.of(
             "POST /raft",
             "POST /raft/snapshot",
@@ -108,6 +120,14 @@ final class FuzzClient {
                 row[0] + " /v2" + row[1] + " HTTP/1.1\r\nAuthorization: " + token() + "\r\nContent-Type: application/"
                         + (row[2].startsWith("{") ? "json" : "x-www-form-urlencoded") + "\r\n";
         return sendHttp(server.ports().client(), head, mutator.mutateSometimes(row[2].getBytes(ISO_8859_1)));
+    }
+
+    Reply sendToConsole() throws IOException {
+        String[] row = mutator.any(CONSOLE_REQUESTS).split(" ", 3);
+        String target = new String(mutator.mutateSometimes(row[1].getBytes(ISO_8859_1)), ISO_8859_1);
+        String head = row[0] + " " + target + " HTTP/1.1\r\nAuthorization: " + token() + "\r\nAccept: "
+                + mutator.any(List.of("application/json", "text/event-stream")) + "\r\nX-Pharos-CSRF: none\r\n";
+        return sendHttp(server.ports().client(), head, row[2].getBytes(ISO_8859_1));
     }
 
     /** The sender has a trusted certificate and knows the IDs, but is no member. */

@@ -100,6 +100,7 @@ class FuzzTest {
         for (int i = 0; i < 3; i++) {
             check("gateway", client.sendToGateway());
             check("v2", client.sendToV2Api());
+            check("console", client.sendToConsole());
             check("peer", client.sendToPeerPort());
             check("handshake", client.sendHandshake());
         }

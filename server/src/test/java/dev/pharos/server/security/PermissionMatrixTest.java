@@ -8,6 +8,7 @@ import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.http.gateway.GatewayRoutes;
 import dev.pharos.server.http.gateway.JsonGateway;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -49,6 +50,7 @@ class PermissionMatrixTest {
             DeleteRange          | p        | key: 'app/k' prev_kv: true
             DeleteRange          |          | key: 'app/k' range_end: 'b'
             Txn                  | - n r w p|
+            Txn                  | n r w p  | success {request_txn {}}
             Txn                  | r p      | compare {key: 'app/k'}
             Txn                  | w p      | failure {request_put {key: 'app/k'}}
             Txn                  |          | success {request_range {key: 'secret'}}
@@ -213,6 +215,14 @@ class PermissionMatrixTest {
         assertThat(as("p").explanation("Lock", "name: 'orders' lease: 3")).contains("may not read [orders/, orders0)");
         assertThat(as("p").explanation("Put", "key: '" + "\\001".repeat(100_000) + "'"))
                 .contains("may not write");
+    }
+
+    @Test
+    void the_id_of_the_next_lease_cannot_be_guessed() {
+        long first = ((LeaseGrantResponse) as("n").call("LeaseGrant", "TTL: 5")).getID();
+        long second = ((LeaseGrantResponse) as("p").call("LeaseGrant", "TTL: 5")).getID();
+
+        assertThat(Math.abs(second - first)).isGreaterThan(1L << 20);
     }
 
     @Test

@@ -112,7 +112,7 @@ class TlsTest {
     private static boolean isServed(Socket socket, Port port) throws SocketTimeoutException {
         String request = port == Port.GRPC
                 ? "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
-                : "GET /version HTTP/1.1\r\nHost: x\r\n\r\n";
+                : "GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n";
         try {
             socket.getOutputStream().write(request.getBytes(US_ASCII));
             return socket.getInputStream().read() >= 0;

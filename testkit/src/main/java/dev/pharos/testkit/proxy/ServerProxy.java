@@ -1,6 +1,8 @@
 package dev.pharos.testkit.proxy;
 
+import java.nio.file.Path;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 
 /**
  * What stands between a test and its server. Usually that is nothing. A module that runs the tests of others through
@@ -13,12 +15,23 @@ public record ServerProxy(String endpoint, Runnable stop) implements AutoCloseab
     public interface Factory {
         /** Returns when the proxy serves. */
         ServerProxy start(String serverEndpoint);
+
+        /** The same with a process of its own, which has a small heap and ends when that is full. */
+        ServerProxy startProcess(String serverEndpoint, Path folder);
     }
 
     public static ServerProxy inFrontOf(String serverEndpoint) {
+        return start(serverEndpoint, factory -> factory.start(serverEndpoint));
+    }
+
+    public static ServerProxy processInFrontOf(String serverEndpoint, Path folder) {
+        return start(serverEndpoint, factory -> factory.startProcess(serverEndpoint, folder));
+    }
+
+    private static ServerProxy start(String serverEndpoint, Function<Factory, ServerProxy> start) {
         return ServiceLoader.load(Factory.class)
                 .findFirst()
-                .map(factory -> factory.start(serverEndpoint))
+                .map(start)
                 .orElseGet(() -> new ServerProxy(serverEndpoint, () -> {}));
     }
 

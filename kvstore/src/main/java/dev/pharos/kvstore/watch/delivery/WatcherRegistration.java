@@ -30,19 +30,32 @@ final class WatcherRegistration {
             stream.respond(WatchMessage.rejected(current, rejection.get()));
             return;
         }
-        long id = spec.watchId() == 0 ? stream.nextWatchId() : spec.watchId();
         long startRevision = spec.startRevision();
         long compactRevision = feed.history.compactRevision();
         if (startRevision > 0 && startRevision < compactRevision) {
+            long id = idOf(stream, spec);
             stream.respond(WatchMessage.created(current, id), WatchMessage.compacted(id, compactRevision));
             return;
         }
+        WatchedRange range = registry.admit(stream, spec.range());
+        if (range == null) {
+            reject(
+                    stream,
+                    "etcdserver: too many watchers for the share of "
+                            + stream.options.memory().tenant());
+            return;
+        }
+        long id = idOf(stream, spec);
         stream.mergeGroups(feed.dispatched());
-        Watcher watcher = new Watcher(id, registry.rangeOf(stream, spec.range()), stream.main, spec.flags());
+        Watcher watcher = new Watcher(id, range, stream.main, spec.flags());
         registry.register(watcher);
         assignGroup(watcher, startRevision, current);
         registry.updateSlowWatchers(stream);
         stream.respond(WatchMessage.created(current, id));
+    }
+
+    private static long idOf(WatchStreamState stream, WatchSpec spec) {
+        return spec.watchId() == 0 ? stream.nextWatchId() : spec.watchId();
     }
 
     private void assignGroup(Watcher watcher, long startRevision, long current) {
@@ -76,10 +89,7 @@ final class WatcherRegistration {
         if (stream.watchers.size() >= limits.watchersPerStream()) {
             return Optional.of(TOO_MANY_ON_STREAM);
         }
-        return registry.watchers() >= limits.watchers()
-                        || registry.keyBytes() + WatcherRegistry.bytes(spec.range()) > limits.keyBytes()
-                ? Optional.of(TOO_MANY)
-                : Optional.empty();
+        return registry.watchers() >= limits.watchers() ? Optional.of(TOO_MANY) : Optional.empty();
     }
 
     /** Cancels a watcher. Like etcd, it doesn't respond if the id is unknown. */

@@ -9,14 +9,20 @@ import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** All streams and watched ranges, and their numbers for limits and metrics. Owned by the hub's thread. */
 final class WatcherRegistry {
+    private static final int WATCHER_BYTES = 112;
+
+    /** The objects of a range, which the watchers of one stream share, without its keys. */
+    private static final int RANGE_BYTES = 176;
+
     final RangeIndex<WatchedRange> index;
     final Set<WatchStreamState> streams = new LinkedHashSet<>();
     private long serials;
     private int watchers;
-    private long keyBytes;
+
     private int slow;
     private int withPrevious;
 
@@ -39,28 +45,27 @@ final class WatcherRegistry {
         streams.remove(stream);
     }
 
-    WatchedRange rangeOf(WatchStreamState stream, KeyRange range) {
+    /** Charges the stream for a new watcher, and returns its range; null if there is no room for it. */
+    @Nullable
+    WatchedRange admit(WatchStreamState stream, KeyRange range) {
         for (WatchedRange watchedRange : index.itemsOf(range)) {
             if (watchedRange.stream == stream) {
-                return watchedRange;
+                return stream.options.memory().tryCharge(WATCHER_BYTES) ? watchedRange : null;
             }
+        }
+        if (!stream.options.memory().tryCharge(WATCHER_BYTES + bytes(range))) {
+            return null;
         }
         WatchedRange created = new WatchedRange(stream, range);
         index.add(created);
-        keyBytes += bytes(range);
         return created;
     }
 
-    /** Returns the size of the keys and range ends of all watched ranges. */
-    long keyBytes() {
-        return keyBytes;
+    private static long bytes(KeyRange range) {
+        return (long) RANGE_BYTES + range.key().length() + range.rangeEnd().length();
     }
 
-    static long bytes(KeyRange range) {
-        return (long) range.key().length() + range.rangeEnd().length();
-    }
-
-    /** Registers a watcher in the main group. Its range must be from {@link #rangeOf}. */
+    /** Registers a watcher in the main group. Its range must be from {@link #admit}. */
     void register(Watcher watcher) {
         WatchStreamState stream = watcher.range.stream;
         stream.watchers.put(watcher.id, watcher);
@@ -78,10 +83,12 @@ final class WatcherRegistry {
 
     private void unregister(Watcher watcher) {
         watcher.range.remove(watcher);
+        long freed = WATCHER_BYTES;
         if (watcher.range.first() == null) {
             index.remove(watcher.range);
-            keyBytes -= bytes(watcher.range.range());
+            freed += bytes(watcher.range.range());
         }
+        watcher.range.stream.options.memory().release(freed);
         watchers--;
         count(watcher, -1);
     }

@@ -24,7 +24,7 @@ public record WatchHubOptions(
             1536 * KIB + 512 * KIB,
             new ReadLimit(1000, MIB),
             Duration.ofMinutes(10),
-            new WatchLimits(1_000_000, 4_000_000, 16_000_000, 1024, 64L * MIB));
+            new WatchLimits(1_000_000, 4_000_000, 16_000_000, 1024));
 
     /** The default settings. */
     public static WatchHubOptions defaults() {
@@ -50,22 +50,15 @@ public record WatchHubOptions(
     }
 
     /**
-     * The limits for streams and watchers. A watcher of a single key with 32 bytes needs about 320 bytes of memory; a
-     * further watcher of a range that its stream already watches needs about 110 bytes.
+     * The limits for streams and watchers.
      *
      * @param pendingRequests the maximum number of pending requests per stream
-     * @param keyBytes the maximum size of all watched keys and ranges together
      */
-    public record WatchLimits(int streams, int watchersPerStream, int watchers, int pendingRequests, long keyBytes) {
+    public record WatchLimits(int streams, int watchersPerStream, int watchers, int pendingRequests) {
         public WatchLimits {
-            if (Math.min(Math.min(streams, watchersPerStream), Math.min(watchers, pendingRequests)) <= 0
-                    || keyBytes <= 0) {
+            if (Math.min(Math.min(streams, watchersPerStream), Math.min(watchers, pendingRequests)) <= 0) {
                 throw new IllegalArgumentException("limits must be positive");
             }
-        }
-
-        public WatchLimits withKeyBytes(long bytes) {
-            return new WatchLimits(streams, watchersPerStream, watchers, pendingRequests, bytes);
         }
     }
 

@@ -1,12 +1,17 @@
 package dev.pharos.kvstore.watch.protocol;
 
-/** The options of a watch stream. */
-public record WatchStreamOptions(LeaderRequirement leaderRequirement) {
-    private static final WatchStreamOptions DEFAULT = new WatchStreamOptions(LeaderRequirement.NOT_NEEDED);
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
 
+/**
+ * The options of a watch stream.
+ *
+ * @param memory is charged for the watchers; those that it has no room for are rejected
+ */
+public record WatchStreamOptions(LeaderRequirement leaderRequirement, Account memory) {
     /** The default settings. */
     public static WatchStreamOptions defaults() {
-        return DEFAULT;
+        return new WatchStreamOptions(LeaderRequirement.NOT_NEEDED, FairBudget.unlimited());
     }
 
     /** Whether the stream ends when the member loses its leader (etcd: header {@code hasleader}). */

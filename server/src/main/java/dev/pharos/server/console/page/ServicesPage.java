@@ -27,6 +27,8 @@ final class ServicesPage {
     private static final int MAX_INSTANCES = 200;
     private static final int MAX_CHANGES = 200;
     private static final int MAX_EVENTS = 20;
+    private static final int MAX_FILTER_TERMS = 20;
+    private static final int MAX_TERM_CHARS = 256;
 
     private final PageRequest request;
     private final RegistryReader registry;
@@ -80,7 +82,12 @@ final class ServicesPage {
         this.service = request.text("service");
         this.filter = Stream.of(request.text("filter").toLowerCase(Locale.ROOT).split("\\s+"))
                 .filter(term -> !term.isEmpty())
+                .distinct()
                 .toList();
+        if (filter.size() > MAX_FILTER_TERMS || filter.stream().anyMatch(term -> term.length() > MAX_TERM_CHARS)) {
+            throw new PageException(
+                    400, "a filter may have " + MAX_FILTER_TERMS + " words of up to " + MAX_TERM_CHARS + " characters");
+        }
     }
 
     static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
@@ -107,7 +114,8 @@ final class ServicesPage {
 
     private boolean add(Instance instance) {
 
-        if (!filter.stream().allMatch(term -> matches(instance, term))) {
+        List<String> labels = filter.isEmpty() ? List.of() : labels(instance);
+        if (!filter.stream().allMatch(term -> !request.keys().isOutOfTime() && matches(labels, term))) {
             return true;
         }
         if (!summaries.containsKey(instance.service())) {
@@ -129,14 +137,13 @@ final class ServicesPage {
     }
 
     /** A term {@code name=value} must equal a label. Any other term may be part of one. */
-    private static boolean matches(Instance instance, String term) {
+    private static boolean matches(List<String> labels, String term) {
         boolean isExact = term.contains("=");
-        return labels(instance)
-                .map(label -> label.toLowerCase(Locale.ROOT))
+        return labels.stream()
                 .anyMatch(label -> isExact ? label.equals(term) : label.indexOf(term, label.indexOf('=') + 1) >= 0);
     }
 
-    private static Stream<String> labels(Instance instance) {
+    private static List<String> labels(Instance instance) {
         List<String> labels = new ArrayList<>(List.of(
                 "service=" + instance.service(),
                 "id=" + instance.id(),
@@ -147,7 +154,8 @@ final class ServicesPage {
             own.tags().forEach(tag -> labels.add("tag=" + tag));
             own.metadata().forEach((name, value) -> labels.add(name + "=" + value));
         });
-        return labels.stream();
+        labels.replaceAll(label -> label.toLowerCase(Locale.ROOT));
+        return labels;
     }
 
     private JsonObjectBuilder describe(Instance instance) {

@@ -118,7 +118,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         account =
-                budget.open(ctx.executor(), () -> refuse(ctx, "503 Service Unavailable: too many incomplete requests"));
+                budget.open(ctx.channel(), () -> refuse(ctx, "503 Service Unavailable: too many incomplete requests"));
     }
 
     private void onRead() {

@@ -51,21 +51,26 @@ final class GatewayCall extends ClientCall.Listener<Message> {
     private boolean requestPending;
 
     private GatewayCall(
-            Settings settings, MethodDescriptor<Message, Message> method, GatewayResponse response, Runnable drained) {
+            Settings settings,
+            MethodDescriptor<Message, Message> method,
+            Metadata headers,
+            GatewayResponse response,
+            Runnable drained) {
         this.method = method;
         this.prototype = prototype(method);
         this.response = response;
         this.drained = drained;
         this.maxMessageBytes = settings.maxMessageBytes();
         this.maxOperations = settings.maxOperations();
-        MethodDescriptor<Message, Message> called =
-                method.getType().serverSendsOneMessage() ? withMemoryLimit(method, settings.responseMemory()) : method;
+        MethodDescriptor<Message, Message> called = method.getType().serverSendsOneMessage()
+                ? withMemoryLimit(method, headers, settings.responseMemory())
+                : method;
         this.call = settings.channel().newCall(called, CallOptions.DEFAULT.withExecutor(settings.loop()));
     }
 
     /** Reserves memory before a response is parsed; its length is known before that. */
     private MethodDescriptor<Message, Message> withMemoryLimit(
-            MethodDescriptor<Message, Message> original, ResponseMemoryLimiter responseMemory) {
+            MethodDescriptor<Message, Message> original, Metadata headers, ResponseMemoryLimiter responseMemory) {
         Marshaller<Message> marshaller = original.getResponseMarshaller();
         Marshaller<Message> limiting = new Marshaller<>() {
             @Override
@@ -76,7 +81,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             @Override
             public Message parse(InputStream response) {
                 try {
-                    releaseMemory = responseMemory.reserve(response.available());
+                    releaseMemory = responseMemory.reserve(headers, response.available());
                 } catch (StatusRuntimeException refused) {
                     memoryError = refused.getStatus();
                     throw refused;
@@ -113,7 +118,7 @@ final class GatewayCall extends ClientCall.Listener<Message> {
             Metadata headers,
             GatewayResponse response,
             Runnable drained) {
-        GatewayCall opened = new GatewayCall(settings, method, response, drained);
+        GatewayCall opened = new GatewayCall(settings, method, headers, response, drained);
         opened.call.start(opened, headers);
         opened.call.request(1);
         return opened;

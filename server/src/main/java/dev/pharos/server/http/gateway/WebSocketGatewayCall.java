@@ -58,7 +58,7 @@ final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFr
                 headers,
                 new WebSocketResponse(ctx, stream),
                 () -> ctx.channel().config().setAutoRead(true));
-        account = budget.open(ctx.executor(), () -> refuse(ctx));
+        account = budget.open(ctx.channel(), () -> refuse(ctx));
     }
 
     private void refuse(ChannelHandlerContext ctx) {

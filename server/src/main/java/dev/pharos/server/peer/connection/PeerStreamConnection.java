@@ -57,7 +57,7 @@ final class PeerStreamConnection extends SimpleChannelInboundHandler<HttpObject>
                 .limits()
                 .budget()
                 .open(
-                        ctx.executor(),
+                        ctx.channel(),
                         () -> exceptionCaught(ctx, new MalformedRecordException("too many incomplete messages")));
         LocalMember self = stream.context().self();
         FullHttpRequest request = new DefaultFullHttpRequest(

@@ -3,7 +3,9 @@ package dev.pharos.server.rpc.message;
 import com.google.protobuf.CodedOutputStream;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
-import java.io.ByteArrayOutputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -65,25 +67,26 @@ final class EncodedMessageStream extends InputStream implements KnownLength, Dra
     @Override
     public void close() {
         message.close();
+        if (buffer != null && buffer.bytes.refCnt() > 0) {
+            buffer.bytes.release();
+        }
     }
 
-    /** The part that was encoded last, and how much of it has been read. */
-    private final class ChunkBuffer extends ByteArrayOutputStream {
-        private final CodedOutputStream out = CodedOutputStream.newInstance(this);
-        private int position;
+    /** The part that was encoded last. It isn't in the heap, because it stays for as long as the client takes. */
+    private final class ChunkBuffer {
+        final ByteBuf bytes = ByteBufAllocator.DEFAULT.directBuffer(Math.min(remaining, BUFFER_BYTES));
+        private final CodedOutputStream out = CodedOutputStream.newInstance(new ByteBufOutputStream(bytes));
         private boolean hasNext = true;
 
         int read(byte[] target, int offset, int length) throws IOException {
-            while (position == count && hasNext) {
-                reset();
-                position = 0;
+            while (!bytes.isReadable() && hasNext) {
+                bytes.clear();
                 hasNext = message.writeChunk(out);
                 out.flush();
             }
-            int bytes = Math.min(length, count - position);
-            System.arraycopy(buf, position, target, offset, bytes);
-            position += bytes;
-            return bytes == 0 && length > 0 ? -1 : bytes;
+            int count = Math.min(length, bytes.readableBytes());
+            bytes.readBytes(target, offset, count);
+            return count == 0 && length > 0 ? -1 : count;
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.pharos.server.listen;
+package dev.pharos.wire.budget;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

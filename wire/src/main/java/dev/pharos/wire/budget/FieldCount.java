@@ -1,9 +1,10 @@
-package dev.pharos.server.listen;
+package dev.pharos.wire.budget;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import dev.pharos.wire.error.EtcdError;
 import java.io.IOException;
@@ -15,11 +16,12 @@ import java.util.Map;
  * Counts the fields of a request before it is read. A field of two bytes may become an object of fifty or more, so a
  * request of an allowed length could take a large part of the heap.
  */
-final class FieldCount {
+public final class FieldCount {
     /** Shorter requests are not counted, because the objects that they become are small enough. */
-    static final int UNCOUNTED_BYTES = 64 * 1024;
+    public static final int UNCOUNTED_BYTES = 64 * 1024;
 
     private static final int MAX_FIELDS = 100_000;
+    private static final int FIELD_BYTES = 64;
 
     /** An unknown field counts as this many, because protobuf needs much more time and memory to keep it. */
     private static final int UNKNOWN_FIELD_WEIGHT = 20;
@@ -42,14 +44,39 @@ final class FieldCount {
      * Counts the fields of a request without creating objects.
      *
      * @param maxOperations how many messages one field may hold; only transactions have such fields
+     * @return about what the objects of the parsed request take, without the content of its fields
      * @throws io.grpc.StatusRuntimeException if there are more, or too many fields altogether
      */
-    static void check(InputStream request, Descriptor type, int maxOperations) {
+    public static long check(InputStream request, Descriptor type, int maxOperations) {
+        FieldCount count = new FieldCount(maxOperations);
+        long allowed = count.left;
         try {
-            new FieldCount(maxOperations).message(CodedInputStream.newInstance(request), type, MAX_LEVELS);
+            count.message(CodedInputStream.newInstance(request), type, MAX_LEVELS);
         } catch (IOException malformed) {
             // The parser fails at the same place and reports it.
         }
+        return (allowed - count.left) * FIELD_BYTES;
+    }
+
+    /** Returns about what a parsed request takes. Text may take two bytes for each one, and a proposal is a copy. */
+    public static long heapBytes(Message request) {
+        return 2L * request.getSerializedSize() + FIELD_BYTES * objects(request);
+    }
+
+    private static long objects(Message message) {
+        // Each unknown field has a table of its own, and may be two bytes long.
+        long count = 2 + 3L * message.getUnknownFields().getSerializedSize();
+        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+            boolean isMessage = field.getJavaType() == JavaType.MESSAGE;
+            if (field.isRepeated()) {
+                for (int i = message.getRepeatedFieldCount(field) - 1; i >= 0; i--) {
+                    count += isMessage ? objects((Message) message.getRepeatedField(field, i)) : 1;
+                }
+            } else if (isMessage && message.hasField(field)) {
+                count += objects((Message) message.getField(field));
+            }
+        }
+        return count;
     }
 
     private void message(CodedInputStream in, Descriptor type, int maxLevels) throws IOException {
