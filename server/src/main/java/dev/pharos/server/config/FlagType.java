@@ -2,7 +2,9 @@ package dev.pharos.server.config;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** The syntax of a flag's value, and the Go type that error messages about a configuration file name. */
 enum FlagType {
@@ -16,7 +18,7 @@ enum FlagType {
     DURATION("time.Duration"),
     /** URLs separated by commas; a single string in a file. */
     URLS("string"),
-    /** URLs or {@code *}. */
+    /** Origins of web pages separated by commas, or {@code *}. */
     ORIGINS("string"),
     /** Names separated by commas; a single string in a file. */
     NAMES("string"),
@@ -67,11 +69,7 @@ enum FlagType {
                     parseUrls(value);
                 }
             }
-            case ORIGINS -> {
-                if (!value.isEmpty() && !value.equals("*")) {
-                    parseUrls(value);
-                }
-            }
+            case ORIGINS -> parseOrigins(value);
             case CLUSTER_STATE -> checkOneOf(value, "new", "existing");
             case FALLBACK -> checkOneOf(value, "exit", "proxy");
             case GATES -> FeatureGates.parse(value);
@@ -79,6 +77,22 @@ enum FlagType {
                 // Any text is valid.
             }
         }
+    }
+
+    /** Returns origins as browsers write them: in lower case, and without a default port. */
+    static List<String> parseOrigins(String value) {
+        List<String> origins = new ArrayList<>();
+        for (String each : value.isEmpty() ? new String[0] : value.split(",", -1)) {
+            String origin = each.strip().toLowerCase(Locale.ROOT);
+            if (!origin.matches("\\*|[a-z][a-z0-9+.-]*://[^/?#@*\\s]+")) {
+                // etcd's message comes first.
+                parseUrls(each);
+                throw new InvalidOptionException(
+                        "\"" + each + "\" is no origin; write it like https://example.org, without a path");
+            }
+            origins.add(origin.replaceFirst("^(http://.*):80$|^(https://.*):443$", "$1$2"));
+        }
+        return origins;
     }
 
     static List<ServerUrl> parseUrls(String value) {

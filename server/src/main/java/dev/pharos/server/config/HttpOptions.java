@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * Options of the HTTP server.
  *
- * @param corsOrigins origins from which browsers may call; {@code *} allows all
- * @param hostWhitelist host names that plaintext requests may use; {@code *} allows all
+ * @param corsOrigins other sites whose pages may call; {@code *} allows all
+ * @param hostWhitelist the only host names that plaintext requests may use; {@code *} allows all; may be empty
  * @param jsonGateway whether to serve the JSON gateway under {@code /v3/}
  * @param v2Api whether to serve etcd's v2 API under {@code /v2/}
  * @param console whether to serve the web console under {@code /ui/}, and discovery for Prometheus

@@ -1,6 +1,5 @@
 package dev.pharos.server.config;
 
-import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.config.HttpOptions.MetricsDetail;
 import dev.pharos.server.config.SecurityOptions.AuthOptions;
 import dev.pharos.server.config.SecurityOptions.TlsCallers;
@@ -160,12 +159,8 @@ final class ServerOptionsFactory {
     }
 
     private HttpOptions http() {
-        String cors = values.text("cors");
-        List<String> origins = cors.equals("*")
-                ? List.of("*")
-                : values.urls("cors").stream().map(ServerUrl::toString).toList();
         return new HttpOptions(
-                origins,
+                FlagType.parseOrigins(values.text("cors")),
                 values.names("host-whitelist"),
                 values.isTrue("enable-grpc-gateway"),
                 values.isTrue("enable-v2"),

@@ -60,8 +60,16 @@ final class ServiceFlags {
                                 DURATION,
                                 "0s",
                                 "Time between progress notifications to idle watches."),
-                        flag("cors", ORIGINS, "*", "Origins from which browsers may call."),
-                        flag("host-whitelist", NAMES, "*", "Host names that HTTP requests without TLS may use."),
+                        flag(
+                                "cors",
+                                ORIGINS,
+                                "",
+                                "Other web sites whose pages may call, such as https://example.org; * for all."),
+                        flag(
+                                "host-whitelist",
+                                NAMES,
+                                "",
+                                "The only host names that HTTP requests without TLS may use; * for all."),
                         flag("enable-grpc-gateway", BOOL, "true", "Serve JSON over HTTP under /v3/."),
                         flag("enable-v2", BOOL, "true", "Serve etcd's v2 API under /v2/."),
                         flag("enable-console", BOOL, "true", "Serve the web console under /ui/, and /sd/prometheus.")));

@@ -51,7 +51,7 @@ public final class WebConsole implements AutoCloseable {
     public RequestHandler start(Channel services, Optional<JsonGateway> gateway) {
         context.sources().cluster().start();
         ConsoleSessions sessions = new ConsoleSessions(context.sources().member(), context.authenticator(), services);
-        return new ConsoleRouter(context.options(), sessions, responder, gateway);
+        return new ConsoleRouter(sessions, responder, gateway);
     }
 
     /** Returns a handler for the requests of other members that also serves this member's report to their consoles. */

@@ -9,6 +9,7 @@ import dev.pharos.server.console.WebConsole;
 import dev.pharos.server.http.HttpAccessPolicy;
 import dev.pharos.server.http.HttpRouter;
 import dev.pharos.server.http.HttpRouter.Monitoring;
+import dev.pharos.server.http.exchange.HttpConnection;
 import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.http.gateway.ResponseMemoryLimiter;
@@ -112,7 +113,10 @@ public final class ClientEndpoints {
         Monitoring monitoring = services.monitoring();
         HttpOptions http = options.service().http();
         HttpAccessPolicy access = new HttpAccessPolicy(
-                Set.copyOf(http.hostWhitelist()), Set.copyOf(http.corsOrigins()), services.namesUser());
+                Set.copyOf(http.hostWhitelist()),
+                options.ownHosts(),
+                Set.copyOf(http.corsOrigins()),
+                services.namesUser());
         Optional<JsonGateway> gateway = http.jsonGateway()
                 ? Optional.of(new JsonGateway(
                         inProcessServer.channel(),
@@ -128,10 +132,10 @@ public final class ClientEndpoints {
         List<ServerUrl> httpOnly = options.member().urls().listenClientHttp();
         List<ServerUrl> metrics = options.member().urls().listenMetrics();
         if (!metrics.isEmpty()) {
+            RequestHandler pages = HttpRouter.forMonitoring(monitoring, options.ownHosts());
             open(
                     metrics,
-                    ListenerProtocols.httpOnly(
-                            HttpRouter.forMonitoring(monitoring).pipeline(budget)),
+                    ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, pages, budget)),
                     connectionLimits.monitoring());
             metrics.forEach(url ->
                     log.info("serving metrics").with("address", url.toString()).write());

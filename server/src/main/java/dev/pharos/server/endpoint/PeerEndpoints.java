@@ -1,6 +1,7 @@
 package dev.pharos.server.endpoint;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.server.http.HttpAccessPolicy;
 import dev.pharos.server.http.exchange.HttpConnection;
 import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.listen.ConnectionLimit;
@@ -40,8 +41,10 @@ public final class PeerEndpoints {
         ListenOptions listenOptions = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
                 .withReuse(ClientEndpoints.socketReuse(
                         componentOptions.options().service().sockets()));
+        RequestHandler guarded =
+                HttpAccessPolicy.forPrograms(componentOptions.options().ownHosts(), requestHandler);
         ListenerProtocols http = ListenerProtocols.httpOnly(
-                pipeline -> HttpConnection.install(pipeline, requestHandler, admission.incompleteMessages()));
+                pipeline -> HttpConnection.install(pipeline, guarded, admission.incompleteMessages()));
         ListenerGroup listener = ListenerGroup.start(
                 listenOptions,
                 listenUrls.secure(http, admission.tls(), admission.incompleteMessages()),

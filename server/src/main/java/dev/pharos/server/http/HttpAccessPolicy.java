@@ -1,48 +1,117 @@
 package dev.pharos.server.http;
 
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
+import dev.pharos.server.http.exchange.ExchangeListener;
 import dev.pharos.server.http.exchange.HttpServerExchange;
+import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.http.exchange.RequestHead;
+import io.netty.util.NetUtil;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 
 /**
- * The host whitelist and the allowed CORS origins. {@code *} allows all.
+ * Keeps web pages from using a member through the browser of their visitor. A page of another site shows itself by its
+ * {@code Origin}. One that has made its own name resolve to the member (DNS rebinding) shows itself by that name in
+ * {@code Host}; with TLS it would need a certificate. In each set, {@code *} stands for all.
  *
- * @param hosts host names that requests may use; empty allows all
- * @param origins origins whose pages may read responses
+ * @param hosts the only host names that requests without TLS may use; if empty, loopback listeners take own ones only
+ * @param ownHosts names in lower case that no web site has, besides {@code localhost} and IP addresses
+ * @param origins the other sites whose pages may call, as browsers write them
  * @param namesUser whether a client certificate names a user; the gateway refuses such clients, as in etcd
  */
-public record HttpAccessPolicy(Set<String> hosts, Set<String> origins, Predicate<SSLSession> namesUser) {
+public record HttpAccessPolicy(
+        Set<String> hosts, Set<String> ownHosts, Set<String> origins, Predicate<SSLSession> namesUser) {
     private static final String ALL = "*";
+
+    private static final String FOREIGN_HOST = """
+            The host "HOST" of this request is not allowed by this server.
+
+            To fix this, do one of the following:
+            - call the member by its IP address, or by the name in its --advertise-client-urls;
+            - use TLS, which accepts every host;
+            - add the host to the server's list: --host-whitelist "HOST", with the other names that clients use.
+
+            This protects against DNS rebinding (CVE-2018-5702).
+            """;
 
     public HttpAccessPolicy {
         hosts = Set.copyOf(hosts);
+        ownHosts = Set.copyOf(ownHosts);
         origins = Set.copyOf(origins);
     }
 
-    public HttpAccessPolicy(Set<String> hosts, Set<String> origins) {
-        this(hosts, origins, session -> false);
+    /** Returns a handler for a port that only programs call, such as that for peers. No other site may. */
+    public static RequestHandler forPrograms(Set<String> ownHosts, RequestHandler next) {
+        HttpAccessPolicy policy = new HttpAccessPolicy(Set.of(), ownHosts, Set.of(), session -> false);
+        return exchange -> policy.refuseHost(exchange) || policy.refuseOrigin(exchange)
+                ? ExchangeListener.IGNORING
+                : next.handle(exchange);
     }
 
-    public static HttpAccessPolicy allowAll() {
-        return new HttpAccessPolicy(Set.of(ALL), Set.of(ALL));
+    /** Responds with an error if the request has a host name that it may not use, and returns whether it did. */
+    boolean refuseHost(HttpServerExchange exchange) {
+        String host = exchange.head().host();
+        boolean isAllowed = hosts.isEmpty()
+                ? host.isEmpty() || ownHosts.contains(ALL) || !exchange.isFromLoopbackListener() || isOwn(host)
+                : hosts.contains(ALL) || hosts.contains(host);
+        return !isAllowed && refuseWithoutTls(exchange);
     }
 
-    boolean allowsHost(String host) {
-        return hosts.isEmpty() || hosts.contains(ALL) || hosts.contains(host);
+    /** The same for the console, which answers only under the member's own names, on every listener. */
+    boolean refuseForeignHost(HttpServerExchange exchange) {
+        return !isOwn(exchange.head().host()) && refuseWithoutTls(exchange);
     }
 
-    static CompleteHttpResponse misdirected(String host) {
-        return CompleteHttpResponse.error(
-                421,
-                "The host \"" + host + "\" of this request is not allowed by this server.\n\n"
-                        + "To fix this, do one of the following:\n"
-                        + "- use TLS, which accepts every host;\n"
-                        + "- add the host to the server's list: --host-whitelist \"" + host + "\".\n\n"
-                        + "The list protects against DNS rebinding (CVE-2018-5702).\n");
+    private static boolean refuseWithoutTls(HttpServerExchange exchange) {
+        if (exchange.tlsSession().isPresent()) {
+            return false;
+        }
+        exchange.respond(CompleteHttpResponse.error(
+                421, FOREIGN_HOST.replace("HOST", exchange.head().host())));
+        return true;
+    }
+
+    private boolean isOwn(String host) {
+        String name = host.toLowerCase(Locale.ROOT);
+        return name.equals("localhost")
+                || name.endsWith(".localhost")
+                || NetUtil.isValidIpV4Address(name)
+                || NetUtil.isValidIpV6Address(name)
+                || ownHosts.contains(name);
+    }
+
+    /** Responds with an error if the request comes from a page that may not call, and returns whether it did. */
+    boolean refuseOrigin(HttpServerExchange exchange) {
+        RequestHead head = exchange.head();
+        Optional<String> origin = head.header("Origin");
+        boolean isAllowed = origins.contains(ALL)
+                || origin.map(site -> origins.contains(site) || isSameOrigin(exchange, site))
+                        .orElseGet(() -> !isEmbeddedByOtherSite(head));
+        if (!isAllowed) {
+            exchange.respond(CompleteHttpResponse.error(
+                    403,
+                    "Web pages of " + origin.orElse("other sites") + " may not call this server. To let a site use the"
+                            + " client port, start the member with --cors and the site's origin."));
+        }
+        return !isAllowed;
+    }
+
+    private boolean isSameOrigin(HttpServerExchange exchange, String origin) {
+        String authority = exchange.head().header("Host").orElse("");
+        if (exchange.tlsSession().isPresent()) {
+            return origin.equals("https://" + authority);
+        }
+        return (origin.equals("http://" + authority) || origin.equals("https://" + authority))
+                && (ownHosts.contains(ALL) || isOwn(exchange.head().host()));
+    }
+
+    /** Browsers send no origin for an image or a script. A link that the user follows is fine. */
+    private static boolean isEmbeddedByOtherSite(RequestHead head) {
+        return head.header("Sec-Fetch-Site").orElse("").endsWith("-site")
+                && !head.header("Sec-Fetch-Dest").orElse("").equals("document");
     }
 
     void addCorsHeaders(HttpServerExchange exchange) {

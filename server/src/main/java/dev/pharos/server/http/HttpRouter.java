@@ -14,10 +14,12 @@ import dev.pharos.server.http.health.ProbeHandlers;
 import dev.pharos.server.http.health.VersionPage;
 import dev.pharos.server.listen.HttpPipeline;
 import dev.pharos.server.receive.ReceiveBudget;
+import dev.pharos.wire.budget.FairExecutor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes HTTP/1.1 requests to the pages for monitoring, the JSON gateway, the v2 API and the console. Each kind of
@@ -28,6 +30,7 @@ public final class HttpRouter implements RequestHandler {
     private static final String VARS_TYPE = "application/json; charset=utf-8";
     private static final String COMMON_NAME_IGNORED =
             "CommonName of client sending a request against gateway will be ignored and not used as expected";
+    private static final String PROMETHEUS = "/sd/prometheus";
     private static final String V2 = "/v2/";
     private static final String GATEWAY = "/v3/";
     private static final String BETA_GATEWAY = "/v3beta/";
@@ -36,14 +39,14 @@ public final class HttpRouter implements RequestHandler {
     private final Optional<JsonGateway> gateway;
     private final Optional<RequestHandler> v2;
     private final Optional<RequestHandler> console;
-    private final Optional<HttpAccessPolicy> access;
+    private final HttpAccessPolicy access;
 
     private HttpRouter(
             Map<String, RequestHandler> pages,
             Optional<JsonGateway> gateway,
             Optional<RequestHandler> v2,
             Optional<RequestHandler> console,
-            Optional<HttpAccessPolicy> access) {
+            HttpAccessPolicy access) {
         this.console = console;
         this.v2 = v2;
         this.pages = Map.copyOf(pages);
@@ -57,20 +60,21 @@ public final class HttpRouter implements RequestHandler {
      * @param executor writes slow pages; rejects them when it is overloaded
      */
     public record Monitoring(
-            MemberHealthSource member, HealthListener listener, PageContent metrics, Executor executor) {}
+            MemberHealthSource member, HealthListener listener, PageContent metrics, FairExecutor executor) {}
 
     /** Creates the router for client URLs. Without a gateway, its paths return 404. */
     public static HttpRouter forClients(Monitoring monitoring, Optional<JsonGateway> gateway, HttpAccessPolicy access) {
         Map<String, RequestHandler> pages = monitoringPages(monitoring);
         pages.put("/version", new VersionPage(monitoring.member()));
         pages.put("/debug/vars", new BackgroundPageHandler(VARS_TYPE, DebugVars::write, monitoring.executor()));
-        return new HttpRouter(pages, gateway, Optional.empty(), Optional.empty(), Optional.of(access));
+        return new HttpRouter(pages, gateway, Optional.empty(), Optional.empty(), access);
     }
 
-    /** Creates the router for metrics URLs, which serve only monitoring pages, without access checks. */
-    public static HttpRouter forMonitoring(Monitoring monitoring) {
-        return new HttpRouter(
-                monitoringPages(monitoring), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+    /** Creates the router for metrics URLs, which serve only the monitoring pages. */
+    public static RequestHandler forMonitoring(Monitoring monitoring, Set<String> ownHosts) {
+        Map<String, RequestHandler> pages = monitoringPages(monitoring);
+        return HttpAccessPolicy.forPrograms(
+                ownHosts, exchange -> handle(exchange, pages.get(exchange.head().path())));
     }
 
     /** Returns a router that also passes the requests under {@code /v2/} to a handler. */
@@ -102,21 +106,22 @@ public final class HttpRouter implements RequestHandler {
 
     @Override
     public ExchangeListener handle(HttpServerExchange exchange) {
-        if (access.isPresent()) {
-            String host = exchange.head().host();
-            if (exchange.tlsSession().isEmpty() && !access.get().allowsHost(host)) {
-                exchange.respond(HttpAccessPolicy.misdirected(host));
-                return ExchangeListener.IGNORING;
-            }
-            // Before CORS: no other origin may use the console.
-            if (console.isPresent() && isForConsole(exchange.head())) {
-                return console.get().handle(exchange);
-            }
-            access.get().addCorsHeaders(exchange);
-            if (exchange.head().method().equals("OPTIONS")) {
-                exchange.respond(CompleteHttpResponse.empty(200));
-                return ExchangeListener.IGNORING;
-            }
+        if (access.refuseHost(exchange)) {
+            return ExchangeListener.IGNORING;
+        }
+        // The console keeps all other origins out by itself, also behind a proxy, and whatever --cors says.
+        if (console.isPresent() && isForConsole(exchange.head())) {
+            return !exchange.head().path().equals(PROMETHEUS) && access.refuseForeignHost(exchange)
+                    ? ExchangeListener.IGNORING
+                    : console.get().handle(exchange);
+        }
+        if (access.refuseOrigin(exchange)) {
+            return ExchangeListener.IGNORING;
+        }
+        access.addCorsHeaders(exchange);
+        if (exchange.head().method().equals("OPTIONS")) {
+            exchange.respond(CompleteHttpResponse.empty(200));
+            return ExchangeListener.IGNORING;
         }
         return route(exchange);
     }
@@ -127,19 +132,22 @@ public final class HttpRouter implements RequestHandler {
         return (path.equals("/") && head.header("Accept").orElse("").contains("text/html"))
                 || path.startsWith("/ui/")
                 || path.equals("/ui")
-                || path.equals("/sd/prometheus");
+                || path.equals(PROMETHEUS);
     }
 
     private ExchangeListener route(HttpServerExchange exchange) {
         String path = exchange.head().path();
         if (gateway.isPresent() && (path.startsWith(GATEWAY) || path.startsWith(BETA_GATEWAY))) {
-            if (exchange.tlsSession().filter(access.orElseThrow().namesUser()).isPresent()) {
+            if (exchange.tlsSession().filter(access.namesUser()).isPresent()) {
                 exchange.respond(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
                 return ExchangeListener.IGNORING;
             }
             return gateway.get().begin(exchange, GATEWAY + path.substring(path.indexOf('/', 1) + 1));
         }
-        RequestHandler page = path.startsWith(V2) ? v2.orElse(null) : pages.get(path);
+        return handle(exchange, path.startsWith(V2) ? v2.orElse(null) : pages.get(path));
+    }
+
+    private static ExchangeListener handle(HttpServerExchange exchange, @Nullable RequestHandler page) {
         if (page != null) {
             return page.handle(exchange);
         }

@@ -3,8 +3,10 @@ package dev.pharos.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.http.HttpRouter.Monitoring;
+import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.http.health.FakeMember;
 import dev.pharos.server.listen.RawConnection;
+import dev.pharos.wire.budget.FairExecutor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -16,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +29,7 @@ class HttpRouterTest {
     private final TestHttpServer server = serve(HttpRouter.forClients(
             monitoring(out -> out.write("up 1\n".getBytes(StandardCharsets.UTF_8))),
             Optional.empty(),
-            HttpAccessPolicy.allowAll()));
+            policy(Set.of("*"), Set.of("*"))));
 
     @AfterEach
     void close() throws InterruptedException {
@@ -38,10 +39,14 @@ class HttpRouterTest {
     }
 
     private Monitoring monitoring(PageContent metrics) {
-        return new Monitoring(member, member, metrics, task -> new Thread(task).start());
+        return new Monitoring(member, member, metrics, new FairExecutor(task -> new Thread(task).start(), 10));
     }
 
-    private TestHttpServer serve(HttpRouter router) {
+    private static HttpAccessPolicy policy(Set<String> hosts, Set<String> origins) {
+        return new HttpAccessPolicy(hosts, Set.of("advertised"), origins, session -> false);
+    }
+
+    private TestHttpServer serve(RequestHandler router) {
         TestHttpServer started = new TestHttpServer(router);
         servers.add(started);
         return started;
@@ -170,13 +175,14 @@ class HttpRouterTest {
 
     @Test
     void metrics_that_cannot_be_written_return_an_error() throws Exception {
-        TestHttpServer broken = serve(HttpRouter.forMonitoring(monitoring(out -> {
-            throw new IOException("planted");
-        })));
+        TestHttpServer broken = serve(HttpRouter.forMonitoring(
+                monitoring(out -> {
+                    throw new IOException("planted");
+                }),
+                Set.of()));
         assertThat(broken.get("/metrics").statusCode()).isEqualTo(500);
-        TestHttpServer busy = serve(HttpRouter.forMonitoring(new Monitoring(member, member, out -> {}, task -> {
-            throw new RejectedExecutionException("full");
-        })));
+        TestHttpServer busy = serve(HttpRouter.forMonitoring(
+                new Monitoring(member, member, out -> {}, new FairExecutor(Runnable::run, 0)), Set.of()));
         assertThat(busy.get("/metrics").statusCode()).isEqualTo(503);
     }
 
@@ -189,7 +195,7 @@ class HttpRouterTest {
 
     @Test
     void a_monitoring_listener_serves_only_monitoring_pages() throws Exception {
-        TestHttpServer monitoring = serve(HttpRouter.forMonitoring(monitoring(out -> {})));
+        TestHttpServer monitoring = serve(HttpRouter.forMonitoring(monitoring(out -> {}), Set.of()));
         assertThat(monitoring.get("/health").statusCode()).isEqualTo(200);
         assertThat(monitoring.get("/readyz").statusCode()).isEqualTo(200);
         assertThat(monitoring.get("/metrics").statusCode()).isEqualTo(200);
@@ -198,7 +204,7 @@ class HttpRouterTest {
     }
 
     @Test
-    void all_origins_are_allowed_by_default() throws Exception {
+    void all_origins_can_be_allowed() throws Exception {
         for (String path : List.of("/health", "/nope")) {
             assertThat(server.get(path).headers().map())
                     .containsEntry("access-control-allow-origin", List.of("*"))
@@ -214,7 +220,7 @@ class HttpRouterTest {
     @Test
     void allowed_origins_can_be_restricted() throws Exception {
         TestHttpServer strict = serve(HttpRouter.forClients(
-                monitoring(out -> {}), Optional.empty(), new HttpAccessPolicy(Set.of(), Set.of("http://good"))));
+                monitoring(out -> {}), Optional.empty(), policy(Set.of(), Set.of("http://good"))));
         assertThat(strict.send(strict.request("/health").header("Origin", "http://good"))
                         .headers()
                         .firstValue("access-control-allow-origin"))
@@ -226,9 +232,38 @@ class HttpRouterTest {
     }
 
     @Test
+    void by_default_other_sites_and_foreign_host_names_are_refused_on_every_port() throws Exception {
+        Monitoring monitoring = monitoring(out -> {});
+        for (RequestHandler router : List.of(
+                HttpRouter.forClients(monitoring, Optional.empty(), policy(Set.of(), Set.of())),
+                HttpRouter.forMonitoring(monitoring, Set.of("advertised")))) {
+            TestHttpServer plain = serve(router);
+            for (String own : List.of(
+                    "localhost:1",
+                    "a.localhost",
+                    "10.0.0.1",
+                    "[::1]:1",
+                    "Advertised",
+                    "localhost:1\r\nOrigin: http://localhost:1",
+                    "localhost\r\nSec-Fetch-Site: cross-site\r\nSec-Fetch-Dest: document")) {
+                assertThat(getWithHost(plain, own))
+                        .as(own)
+                        .startsWith("HTTP/1.1 200")
+                        .doesNotContain("Access-Control");
+            }
+            for (String page : List.of("Origin: http://localhost:2", "Origin: null", "Sec-Fetch-Site: same-site")) {
+                assertThat(getWithHost(plain, "localhost:1\r\n" + page))
+                        .as(page)
+                        .startsWith("HTTP/1.1 403");
+            }
+            assertThat(getWithHost(plain, "rebound.example")).startsWith("HTTP/1.1 421");
+        }
+    }
+
+    @Test
     void allowed_hosts_can_be_restricted() throws Exception {
         TestHttpServer strict = serve(HttpRouter.forClients(
-                monitoring(out -> {}), Optional.empty(), new HttpAccessPolicy(Set.of("good", "::1"), Set.of("*"))));
+                monitoring(out -> {}), Optional.empty(), policy(Set.of("good", "::1"), Set.of("*"))));
         assertThat(getWithHost(strict, "good:2379")).startsWith("HTTP/1.1 200");
         assertThat(getWithHost(strict, "good")).startsWith("HTTP/1.1 200");
         assertThat(getWithHost(strict, "[::1]:2379")).startsWith("HTTP/1.1 200");
@@ -246,8 +281,8 @@ class HttpRouterTest {
 
     @Test
     void an_absolute_url_takes_precedence_over_the_host_header() throws Exception {
-        TestHttpServer strict = serve(HttpRouter.forClients(
-                monitoring(out -> {}), Optional.empty(), new HttpAccessPolicy(Set.of("good"), Set.of("*"))));
+        TestHttpServer strict = serve(
+                HttpRouter.forClients(monitoring(out -> {}), Optional.empty(), policy(Set.of("good"), Set.of("*"))));
         for (String address :
                 List.of("http://bad/health", "http://good@bad:1/health", "http://bad?http://good/health")) {
             try (RawConnection client = strict.connect()) {

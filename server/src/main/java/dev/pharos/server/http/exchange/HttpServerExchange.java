@@ -1,6 +1,7 @@
 package dev.pharos.server.http.exchange;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,6 +101,14 @@ public final class HttpServerExchange {
 
     public SocketAddress remoteAddress() {
         return ctx.channel().remoteAddress();
+    }
+
+    /** Whether the listener is bound to a loopback address. */
+    public boolean isFromLoopbackListener() {
+        Channel listener = ctx.channel().parent();
+        return listener != null
+                && listener.localAddress() instanceof InetSocketAddress tcp
+                && tcp.getAddress().isLoopbackAddress();
     }
 
     /** The TLS session of the connection; empty without TLS. */

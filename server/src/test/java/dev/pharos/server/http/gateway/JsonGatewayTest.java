@@ -10,6 +10,7 @@ import dev.pharos.server.listen.ListenerProtocols;
 import dev.pharos.server.listen.RawConnection;
 import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.server.receive.ReceiveBudget;
+import dev.pharos.wire.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -64,10 +66,10 @@ class JsonGatewayTest {
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
         FakeMember member = new FakeMember();
         HttpRouter router = HttpRouter.forClients(
-                new HttpRouter.Monitoring(member, member, out -> {}, Runnable::run),
+                new HttpRouter.Monitoring(member, member, out -> {}, FairExecutor.direct()),
                 Optional.of(new JsonGateway(
                         channel, FakeServer.MAX_MESSAGE_BYTES, Integer.MAX_VALUE, ResponseMemoryLimiter.UNLIMITED)),
-                HttpAccessPolicy.allowAll());
+                new HttpAccessPolicy(Set.of("*"), Set.of(), Set.of("*"), session -> false));
         server = new TestHttpServer(
                 ListenerProtocols.both(services.grpc(), router.pipeline(new ReceiveBudget(64 << 20))));
     }
