@@ -13,7 +13,7 @@ final class ArchitectureTest {
             .allow("view", "relay")
             .allow("watch", "relay")
             .allow("proxy", "relay", "listen", "view", "watch")
-            .allow("http", "dns", "registration", "proxy")
+            .allow("http", "dns", "registration", "listen", "proxy")
             .allow(PackageMap.ENTRANCE, "dns", "registration", "listen", "proxy", "http");
 
     @Test

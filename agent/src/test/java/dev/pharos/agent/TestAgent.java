@@ -88,6 +88,8 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Xmx192m",
+                "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
                 System.getProperty("java.class.path"),
                 AgentMain.class.getName()));

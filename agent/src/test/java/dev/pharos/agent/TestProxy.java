@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +26,22 @@ record TestProxy(int port, int metricsPort, AgentLifecycle parts) implements Aut
             TestProxy proxy = TestProxy.start(serverEndpoint, "--follow", "");
             proxy.awaitMetric("live_views", 1);
             return new ServerProxy(proxy.endpoint(), proxy::close);
+        }
+
+        @Override
+        public ServerProxy startProcess(String serverEndpoint, Path folder) {
+            try {
+                TestAgent agent = TestAgent.in(folder.resolve("agent"));
+                Process process = agent.startProcess(serverEndpoint);
+                TestAgent.await(
+                        () -> assertThat(get(agent.etcdPort(), "/health").statusCode())
+                                .isEqualTo(200));
+                return new ServerProxy(
+                        "127.0.0.1:" + agent.etcdPort(),
+                        () -> process.destroyForcibly().onExit().join());
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
         }
     }
 

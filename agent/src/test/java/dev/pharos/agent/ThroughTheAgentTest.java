@@ -14,6 +14,7 @@ import org.junit.platform.suite.api.Suite;
         names = {
             "dev.pharos.server.blackbox.JetcdTest",
             "dev.pharos.server.blackbox.EtcdctlTest",
+            "dev.pharos.server.security.TenantIsolationTest",
             "dev.pharos.client.kv.KvTest",
             "dev.pharos.client.kv.ScanTest",
             "dev.pharos.client.lease.LeasesTest",

@@ -1,6 +1,7 @@
 package dev.pharos.agent.dns;
 
 import dev.pharos.agent.dns.DnsResponder.Transport;
+import dev.pharos.wire.budget.Tenant;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -26,11 +27,15 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Serves DNS at one address, over UDP and TCP, on one thread. Thread-safe. */
 // A failed write needs no handling: the client asks again.
@@ -100,10 +105,13 @@ public final class DnsServer implements AutoCloseable {
                 });
     }
 
-    /** The oldest connection makes room, so that idle ones can't keep everybody else out. */
+    /** The oldest connection of the address with the most makes room, so that it can't keep everybody else out. */
     private void admit(Channel connection) {
         if (connections.size() >= MAX_TCP_CONNECTIONS) {
-            Channel oldest = connections.iterator().next();
+            Map<Tenant, List<Channel>> byAddress =
+                    connections.stream().collect(Collectors.groupingBy(each -> Tenant.of(each.remoteAddress())));
+            Channel oldest = Collections.max(byAddress.values(), Comparator.comparingInt(List::size))
+                    .get(0);
             connections.remove(oldest);
             oldest.close();
         }

@@ -5,11 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
+import dev.pharos.agent.listen.MonitoringPages;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.discovery.model.InstanceAttributes;
@@ -20,19 +22,16 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The HTTP API for the programs on this machine. It has no users, so it only listens on loopback. Thread-safe. */
 public final class AgentApi implements AutoCloseable {
     private static final String SERVICES = "/v1/services";
-    private static final Pattern LOCAL_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
     private static final int THREADS = 4;
     private static final int METRICS_SECONDS = 5;
     private static final int MAX_WAITING_REQUESTS = 256;
@@ -95,10 +94,9 @@ public final class AgentApi implements AutoCloseable {
 
     private Reply reply(HttpExchange exchange) {
         // A web page in a browser on this machine could otherwise register addresses of its choice.
-        String host = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Host"), "localhost");
-        if (!LOCAL_HOST.matcher(host).matches() || exchange.getRequestHeaders().containsKey("Origin")) {
-            return Reply.text(
-                    403, "this API is for programs on this machine; call it as localhost, and not from a web page");
+        Headers headers = exchange.getRequestHeaders();
+        if (!MonitoringPages.isLocalHost(headers.getFirst("Host")) || headers.containsKey("Origin")) {
+            return Reply.text(403, MonitoringPages.FOR_PROGRAMS);
         }
         String path = exchange.getRequestURI().getPath();
         boolean isService = path.startsWith(SERVICES + "/");

@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -30,11 +31,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Answers one HTTP/1.1 request for {@code /health} or {@code /metrics}, and closes the connection. */
 // The pipeline shows that a channel is closed, and the other ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class MonitoringPages extends SimpleChannelInboundHandler<HttpObject> {
+    /** The refusal of a request that may come from a web page. */
+    public static final String FOR_PROGRAMS =
+            "this port is for programs; call it as localhost, and not from a web page";
+
+    private static final Pattern LOCAL_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
     private static final int CONNECTION_SECONDS = 30;
 
     /** What the pages show. */
@@ -89,9 +97,24 @@ public final class MonitoringPages extends SimpleChannelInboundHandler<HttpObjec
     protected void channelRead0(ChannelHandlerContext ctx, HttpObject message) {
         if (message instanceof HttpRequest request && !hasRequest) {
             hasRequest = true;
-            respond(request.uri().replaceFirst("\\?.*", ""))
+            boolean isOnLoopback = ((InetSocketAddress) ctx.channel().parent().localAddress())
+                    .getAddress()
+                    .isLoopbackAddress();
+            boolean isFromWebPage = request.headers().contains(HttpHeaderNames.ORIGIN)
+                    || (isOnLoopback
+                            && ctx.pipeline().get(SslHandler.class) == null
+                            && !isLocalHost(request.headers().get(HttpHeaderNames.HOST)));
+            (isFromWebPage
+                            ? CompletableFuture.completedFuture(
+                                    page(HttpResponseStatus.FORBIDDEN, "text/plain", FOR_PROGRAMS))
+                            : respond(request.uri().replaceFirst("\\?.*", "")))
                     .thenAccept(response -> ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE));
         }
+    }
+
+    /** Whether a header {@code Host} names this machine in a way that no web site can (DNS rebinding). */
+    public static boolean isLocalHost(@Nullable String host) {
+        return host == null || LOCAL_HOST.matcher(host).matches();
     }
 
     private CompletableFuture<FullHttpResponse> respond(String path) {

@@ -55,14 +55,17 @@ public final class ProxyListener implements AutoCloseable {
     public static ProxyListener open(
             Options options, EventLoop loop, HandlerRegistry methods, MonitoringPages.Source pages) throws IOException {
         Pings pings = options.pings();
+        CallLimits limits = new CallLimits(options.maxRequestBytes(), loop);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
-                        options.address(), InternalNettyServerCredentials.create(new Negotiator(options.tls(), pages)))
+                        options.address(),
+                        InternalNettyServerCredentials.create(new Negotiator(options.tls(), pages, limits)))
                 .channelType(NioServerSocketChannel.class)
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
                 .executor(loop)
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .fallbackHandlerRegistry(methods)
+                .intercept(limits)
                 .maxInboundMessageSize(options.maxRequestBytes())
                 .maxConcurrentCallsPerConnection(options.maxCalls())
                 .permitKeepAliveTime(pings.minClientInterval().toNanos(), TimeUnit.NANOSECONDS)
@@ -96,7 +99,7 @@ public final class ProxyListener implements AutoCloseable {
         server.shutdownNow();
     }
 
-    private record Negotiator(Optional<ProxyTls> tls, MonitoringPages.Source pages)
+    private record Negotiator(Optional<ProxyTls> tls, MonitoringPages.Source pages, CallLimits limits)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -128,6 +131,7 @@ public final class ProxyListener implements AutoCloseable {
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
             negotiator.tls().ifPresent(tls -> tls.install(ctx.channel()));
+            negotiator.limits().admit(ctx.channel(), grpc);
         }
 
         /** Holds back the start of gRPC's negotiation until the protocol is known. */

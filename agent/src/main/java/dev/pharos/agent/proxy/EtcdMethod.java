@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /**
  * A gRPC method, and what the proxy must know to forward it.
  *
- * @param descriptor with the messages as bytes, so that fields that are newer than this program pass unchanged
+ * @param descriptor with the messages as bytes, so that fields that are newer than this program pass unchanged; its
+ *     schema descriptor is the type of the requests
  * @param schema empty for a method that this program doesn't know, which is forwarded as a stream in both directions
  */
 record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descriptors.MethodDescriptor> schema) {
@@ -68,6 +69,8 @@ record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descript
         return new EtcdMethod(
                 MethodDescriptor.newBuilder(BYTES, BYTES)
                         .setFullMethodName(fullName)
+                        .setSchemaDescriptor(schema.map(Descriptors.MethodDescriptor::getInputType)
+                                .orElse(null))
                         .setType(isUnary ? MethodDescriptor.MethodType.UNARY : MethodDescriptor.MethodType.UNKNOWN)
                         .build(),
                 schema);

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EtcdProxy.class.getName());
-    private static final int MAX_OPEN_CALLS = 50_000;
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Probe HEALTH =
             Probe.of(Caller.ANONYMOUS, KeyRange.single(Bytes.fromUtf8("health")), Consistency.LINEARIZABLE);
@@ -141,10 +141,6 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
         if (LOG.isLoggable(options.callLogLevel())) {
             Object client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
             LOG.log(options.callLogLevel(), "{0} from {1}", method.name(), client);
-        }
-        if (openCalls.size() >= MAX_OPEN_CALLS) {
-            call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
-            return new ServerCall.Listener<>() {};
         }
         startedCalls++;
         if (method.is(EtcdMethod.MEMBER_LIST) && members != null) {

@@ -9,6 +9,7 @@ import dev.pharos.agent.relay.Upstream;
 import dev.pharos.agent.view.PrefixViewReader;
 import dev.pharos.client.channel.ForwardedCall;
 import dev.pharos.client.channel.LeaderRequirement;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -35,6 +36,8 @@ final class PassThroughCall extends LocalCall {
     /** Field 1 with a length: the header in all of etcd's responses. */
     private static final int HEADER_TAG = 10;
 
+    private static final int SMALL_RESPONSE_BYTES = 16 << 10;
+
     private final EtcdMethod method;
     private final Metadata headers;
     private final Context context = Context.current();
@@ -43,6 +46,8 @@ final class PassThroughCall extends LocalCall {
 
     private @Nullable ForwardedCall<byte[], byte[]> forwarded;
     private byte @Nullable [] onlyRequest;
+    private @Nullable Account unread;
+    private boolean mayHaveEffect;
     private boolean wantsRequest;
     private boolean wantsResponse;
 
@@ -139,6 +144,7 @@ final class PassThroughCall extends LocalCall {
 
     private void forwardUnary(byte[] request, LeaderRequirement leader, RetryPolicy retryPolicy) {
         if (!isEnded()) {
+            mayHaveEffect = retryPolicy == RetryPolicy.ONCE;
             ForwardedCall<byte[], byte[]> call = connect(leader, retryPolicy);
             call.send(request);
             call.halfClose();
@@ -174,12 +180,28 @@ final class PassThroughCall extends LocalCall {
         }
     }
 
-    /** Only reads can be refused for their size: a write has been applied when its response arrives. */
-    private boolean admitRead(int responseBytes) {
-        if (!isEnded() && !upstream.tryHoldResponse(responseBytes, context)) {
-            end(EtcdError.TOO_MANY_REQUESTS.toStatus());
+    /**
+     * Charges a response until the next one or the end of the call. Without room, the call ends; after a write with a
+     * timeout, which tells the client that it may have been applied.
+     */
+    private boolean admit(int responseBytes) {
+        releaseResponse();
+        if (responseBytes >= SMALL_RESPONSE_BYTES && !isEnded()) {
+            if (unread == null) {
+                context.addListener(ended -> releaseResponse(), upstream.loop());
+            }
+            unread = upstream.openResponseAccount(this);
+            if (!unread.tryCharge(responseBytes)) {
+                end((mayHaveEffect ? EtcdError.TIMEOUT : EtcdError.TOO_MANY_REQUESTS).toStatus());
+            }
         }
         return !isEnded();
+    }
+
+    private void releaseResponse() {
+        if (unread != null) {
+            unread.close();
+        }
     }
 
     private static long revisionOf(byte[] response) {
@@ -221,7 +243,7 @@ final class PassThroughCall extends LocalCall {
 
         @Override
         public void answer(RangeResponse response) {
-            if (admitRead(response.getSerializedSize())) {
+            if (admit(response.getSerializedSize())) {
                 send(response.toByteArray());
                 end(Status.OK);
             }
@@ -250,7 +272,7 @@ final class PassThroughCall extends LocalCall {
             if (method.isUnary()) {
                 upstream.observeRevision(revisionOf(response));
             }
-            if (method.is(EtcdMethod.RANGE) && !admitRead(response.length)) {
+            if (!admit(response.length)) {
                 return;
             }
             send(response);

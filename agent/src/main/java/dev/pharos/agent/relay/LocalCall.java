@@ -2,10 +2,15 @@ package dev.pharos.agent.relay;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import dev.pharos.wire.budget.ChargedCall;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.GrpcRefusal;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.net.SocketAddress;
+import java.util.Objects;
 import java.util.Optional;
 
 /** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
@@ -14,6 +19,7 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
 
     private final ServerCall<byte[], byte[]> call;
     private final Caller caller;
+    private final Account memory = ChargedCall.currentAccount();
     private final boolean requiresLeader;
     private boolean hasSentHeaders;
     private boolean isEnded;
@@ -29,6 +35,15 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
 
     protected final Caller caller() {
         return caller;
+    }
+
+    /** Is charged for what the call keeps until it ends. */
+    protected final Account memory() {
+        return memory;
+    }
+
+    SocketAddress client() {
+        return Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
     /** Whether the client wants an error instead of answers from a cluster without a leader. */

@@ -3,9 +3,11 @@ package dev.pharos.agent.relay;
 import dev.pharos.client.channel.ClusterChannel;
 import dev.pharos.client.channel.ForwardedCall;
 import dev.pharos.client.channel.LeaderRequirement;
+import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.RetryPolicy;
 import io.grpc.ClientCall;
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
@@ -21,13 +23,12 @@ public final class Upstream {
      */
     public static final Duration MAX_WAIT = Duration.ofSeconds(4);
 
-    private static final int SMALL_RESPONSE_BYTES = 16 << 10;
-    private static final long MAX_HELD_RESPONSE_BYTES = Runtime.getRuntime().maxMemory() / 4;
-
+    private final FairBudget responseMemory =
+            new FairBudget(Runtime.getRuntime().maxMemory() / 4);
     private final ClusterChannel channel;
     private final EventLoop loop;
     private long newestRevision;
-    private long heldResponseBytes;
+
     private boolean isAway;
 
     public Upstream(ClusterChannel channel) {
@@ -71,17 +72,9 @@ public final class Upstream {
         isAway = false;
     }
 
-    /** Counts a response until its call has ended. Returns false if slow clients hold too much memory already. */
-    public boolean tryHoldResponse(int bytes, Context call) {
-        if (bytes < SMALL_RESPONSE_BYTES) {
-            return true;
-        }
-        if (heldResponseBytes > 0 && heldResponseBytes + bytes > MAX_HELD_RESPONSE_BYTES) {
-            return false;
-        }
-        heldResponseBytes += bytes;
-        call.addListener(ended -> heldResponseBytes -= bytes, loop);
-        return true;
+    /** Opens an account for responses and events that wait for a local client. */
+    public Account openResponseAccount(LocalCall call) {
+        return responseMemory.open(Tenant.of(call.client()), call.client());
     }
 
     /** Returns the highest revision that a local client has been told of. No later read may be older. */

@@ -1,6 +1,7 @@
 package dev.pharos.agent.watch;
 
 import dev.pharos.agent.watch.WatchFeed.Topic;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.WatchCancelReason;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
@@ -43,6 +44,7 @@ final class LocalWatch implements WatchFeed.Subscriber {
     private final SharedWatches watches;
     private final WatchCreateRequest request;
     private final KeyRange keys;
+    private final long chargedBytes;
 
     private Topic topic;
     private @Nullable WatchFeed feed;
@@ -58,7 +60,13 @@ final class LocalWatch implements WatchFeed.Subscriber {
     private boolean isClosed;
 
     /** Creates a watch from a request that has its id and start revision. */
-    LocalWatch(LocalWatchStream stream, SharedWatches watches, WatchCreateRequest request, Topic topic) {
+    LocalWatch(
+            LocalWatchStream stream,
+            SharedWatches watches,
+            WatchCreateRequest request,
+            Topic topic,
+            long chargedBytes) {
+        this.chargedBytes = chargedBytes;
         this.stream = stream;
         this.watches = watches;
         this.request = request;
@@ -75,6 +83,10 @@ final class LocalWatch implements WatchFeed.Subscriber {
 
     long id() {
         return request.getWatchId();
+    }
+
+    long chargedBytes() {
+        return chargedBytes;
     }
 
     long startRevision() {
@@ -251,6 +263,16 @@ final class LocalWatch implements WatchFeed.Subscriber {
                         || header.getRevision() < before.getRevision())) {
             stream.interrupt("the cluster has lost revisions, or is another one");
         }
+    }
+
+    @Override
+    public Account openAccount() {
+        return stream.openResponseAccount();
+    }
+
+    @Override
+    public void onOverdrawn() {
+        stream.interrupt("too many events wait for this client");
     }
 
     @Override

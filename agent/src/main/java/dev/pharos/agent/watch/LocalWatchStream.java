@@ -6,6 +6,8 @@ import dev.pharos.agent.relay.ReadProbes.Consistency;
 import dev.pharos.agent.relay.ReadProbes.Probe;
 import dev.pharos.agent.relay.Upstream;
 import dev.pharos.agent.watch.WatchFeed.Topic;
+import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.FieldCount;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.GoStatusText;
 import dev.pharos.wire.error.RetryPolicy;
@@ -34,6 +36,9 @@ final class LocalWatchStream extends LocalCall {
     private static final Duration RESUBSCRIBE_DELAY = Duration.ofMillis(100);
     private static final Duration PROGRESS_RETRY = Duration.ofMillis(50);
     private static final int MAX_PROGRESS_ATTEMPTS = 100;
+
+    /** The objects of a watch and of a feed for it. */
+    private static final int WATCH_BYTES = 512;
 
     private final SharedWatches shared;
     private final Upstream upstream;
@@ -126,6 +131,10 @@ final class LocalWatchStream extends LocalCall {
         send(response.build().toByteArray());
     }
 
+    Account openResponseAccount() {
+        return upstream.openResponseAccount(this);
+    }
+
     ResponseHeader newestHeader() {
         return newestHeader;
     }
@@ -167,20 +176,23 @@ final class LocalWatchStream extends LocalCall {
     }
 
     private void open(WatchCreateRequest request, ResponseHeader header, Topic topic, boolean mayBeCompacted) {
+        long bytes = WATCH_BYTES + FieldCount.heapBytes(request);
         if (LocalWatch.keysOf(request).isEmpty()) {
             refuse(header, WatchCancelReason.EMPTY_RANGE.text());
         } else if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
             refuse(header, WatchCancelReason.DUPLICATE_WATCH_ID.text());
-        } else if (!shared.tryAddWatch()) {
-            end(EtcdError.TOO_MANY_REQUESTS.toStatus());
+        } else if (!memory().tryCharge(bytes)) {
+            refuse(header, "etcdserver: too many watchers for this client's share of the agent");
         } else {
+            shared.addWatch();
             long id = request.getWatchId() != 0 ? request.getWatchId() : assignId();
             long start = request.getStartRevision() != 0 ? request.getStartRevision() : header.getRevision() + 1;
             LocalWatch watch = new LocalWatch(
                     this,
                     shared,
                     request.toBuilder().setWatchId(id).setStartRevision(start).build(),
-                    topic);
+                    topic,
+                    bytes);
             watches.put(id, watch);
             respond(WatchResponse.newBuilder().setHeader(header).setWatchId(id).setCreated(true));
             if (mayBeCompacted) {
@@ -230,6 +242,7 @@ final class LocalWatchStream extends LocalCall {
     private WatchResponse.Builder remove(LocalWatch watch) {
         watches.remove(watch.id());
         awake.remove(watch);
+        memory().release(watch.chargedBytes());
         watch.close();
         return WatchResponse.newBuilder().setWatchId(watch.id()).setCanceled(true);
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * they have the same credentials, so the cluster itself decides who may see each event.
  */
 public final class SharedWatches {
-    private static final int MAX_WATCHES = 500_000;
+
     private static final long MAX_HISTORY_BYTES = 32 << 20;
     private static final long MAX_FEED_HISTORY_BYTES = 4 << 20;
 
@@ -66,13 +66,8 @@ public final class SharedWatches {
         return watchCount;
     }
 
-    /** Counts a new watch. Returns false if there are too many. */
-    boolean tryAddWatch() {
-        if (watchCount == MAX_WATCHES) {
-            return false;
-        }
+    void addWatch() {
         watchCount++;
-        return true;
     }
 
     void removeWatch() {

@@ -2,6 +2,7 @@ package dev.pharos.agent.watch;
 
 import dev.pharos.agent.relay.Caller;
 import dev.pharos.agent.relay.Upstream;
+import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One watch on the cluster, with its recent events. It has all events from {@link #firstRevision} to {@link #revision}.
@@ -28,6 +30,9 @@ import java.util.TreeMap;
 final class WatchFeed {
     /** The feed stops reading when no subscriber has taken this much. */
     private static final int MAX_UNDELIVERED_BYTES = 256 << 10;
+
+    /** What the cluster may still send to a paused stream. */
+    private static final int WINDOW_BYTES = 1 << 20;
 
     /** The objects of a parsed event. */
     private static final int EVENT_OVERHEAD_BYTES = 200;
@@ -43,6 +48,12 @@ final class WatchFeed {
     interface Subscriber {
         /** Returns the first revision that it still needs. */
         long nextRevision();
+
+        /** Opens an account of its client, for events that no subscriber has taken. */
+        Account openAccount();
+
+        /** That account has no room for them. */
+        void onOverdrawn();
 
         /** The cluster has created the watch. */
         void onConnected(ResponseHeader header);
@@ -76,6 +87,7 @@ final class WatchFeed {
 
     private long historyBytes;
     private long undeliveredBytes;
+    private @Nullable Account undelivered;
     private boolean isConnected;
     private boolean isAnnouncing;
 
@@ -159,6 +171,7 @@ final class WatchFeed {
             return;
         }
         undeliveredBytes = 0;
+        releaseUndelivered();
         // After the other subscribers have had their turn.
         upstream.loop().execute(this::trim);
         stream.resume(this);
@@ -182,6 +195,7 @@ final class WatchFeed {
 
     /** Returns the subscribers, those that are furthest behind first, so that their next feed serves all. */
     private List<Subscriber> close() {
+        releaseUndelivered();
         stream.remove(this);
         owner.remove(this);
         List<Subscriber> former = new ArrayList<>(subscribers);
@@ -226,9 +240,27 @@ final class WatchFeed {
             if (isPaused()) {
                 stream.pause(this);
             }
+            chargeUndelivered();
         } else {
             revision = Math.max(revision, header.getRevision());
             List.copyOf(subscribers).forEach(Subscriber::onIdle);
+        }
+    }
+
+    private void chargeUndelivered() {
+        releaseUndelivered();
+        Subscriber payer = subscribers.iterator().next();
+        undelivered = payer.openAccount();
+        undelivered.charge(undeliveredBytes + (isPaused() ? WINDOW_BYTES : 0));
+        if (undelivered.isOverdrawn()) {
+            payer.onOverdrawn();
+        }
+    }
+
+    private void releaseUndelivered() {
+        if (undelivered != null) {
+            undelivered.close();
+            undelivered = null;
         }
     }
 
