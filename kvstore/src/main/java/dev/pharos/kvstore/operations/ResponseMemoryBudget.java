@@ -21,10 +21,10 @@ public final class ResponseMemoryBudget {
     private final FairBudget large;
     private final FairBudget small;
 
-    /** @param maxBytes the size of the largest response; a seventh more is kept for other tenants */
+    /** @param maxBytes the size of the largest response; a quarter more is kept for other tenants */
     public ResponseMemoryBudget(long maxBytes) {
         this.maxBytes = maxBytes;
-        this.large = new FairBudget(maxBytes + maxBytes / 7 + 1);
+        this.large = new FairBudget(maxBytes + maxBytes / 4);
         this.small = new FairBudget(maxBytes / SHARE_OF_SMALL);
     }
 

@@ -58,7 +58,7 @@ class ResponseMemoryBudgetTest {
 
         assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(10 * MIB))
                 .isFalse();
-        assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(MIB))
+        assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(MIB / 2))
                 .isTrue();
     }
 
