@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -70,6 +71,8 @@ public final class ServiceCatalog implements AutoCloseable {
     private final LostInstanceProber prober = new LostInstanceProber(this::onConnectionRefused);
     /** Preserved instances that refuse connections, until the next update removes them. */
     private final List<ServiceInstance> refused = new ArrayList<>();
+
+    private final Set<ParsedKey> malformedKeys = ConcurrentHashMap.newKeySet();
 
     private boolean acceptsLosses;
     private boolean isRecheckScheduled;
@@ -175,6 +178,11 @@ public final class ServiceCatalog implements AutoCloseable {
         return cache.refusal();
     }
 
+    /** Returns the keys whose values are ignored because they can't be decoded. */
+    public Set<ParsedKey> malformedKeys() {
+        return Set.copyOf(malformedKeys);
+    }
+
     /** Returns the undecoded keys and values of the latest update. */
     public PrefixSnapshot rawSnapshot() {
         return cache.snapshot();
@@ -211,12 +219,14 @@ public final class ServiceCatalog implements AutoCloseable {
     private void apply(ParsedKey key, KeyDifference difference, PrefixSnapshot registry) {
         SelfPreservation preservation =
                 preservations.computeIfAbsent(key.service(), first -> new SelfPreservation(options));
+        malformedKeys.remove(key);
         switch (key.keyType()) {
             case INSTANCE -> updateInstance(key, difference.after(), registry, preservation);
             case OVERRIDE -> {
                 Optional<KeyValue> registered =
                         registry.get(keySpace.keys().key(key.service(), KeyType.INSTANCE, key.id()));
-                registered.ifPresent(pair -> updateInstance(key, registered, registry, preservation));
+                registered.ifPresent(pair -> updateInstance(
+                        new ParsedKey(key.service(), KeyType.INSTANCE, key.id()), registered, registry, preservation));
             }
             case SETTINGS ->
                 preservation.applySettings(decode(key, difference.after(), DiscoveryJsonCodec::decodeSettings)
@@ -232,7 +242,10 @@ public final class ServiceCatalog implements AutoCloseable {
         if (instance.isPresent()) {
             Optional<KeyValue> override = registry.get(keySpace.keys().key(key.service(), KeyType.OVERRIDE, key.id()));
             preservation.put(
-                    decode(key, override, DiscoveryJsonCodec::decodeOverride)
+                    decode(
+                                    new ParsedKey(key.service(), KeyType.OVERRIDE, key.id()),
+                                    override,
+                                    DiscoveryJsonCodec::decodeOverride)
                             .map(found -> found.applyTo(instance.get()))
                             .orElse(instance.get()),
                     System.nanoTime());
@@ -243,11 +256,12 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
-    private static <T> Optional<T> decode(ParsedKey key, Optional<KeyValue> pair, Function<Bytes, T> decoder) {
+    private <T> Optional<T> decode(ParsedKey key, Optional<KeyValue> pair, Function<Bytes, T> decoder) {
         try {
             return pair.map(found -> decoder.apply(found.value()));
         } catch (MalformedValueException | IllegalArgumentException malformed) {
             LOG.log(System.Logger.Level.WARNING, "ignored a malformed value of {0}: {1}", key, malformed.getMessage());
+            malformedKeys.add(key);
             return Optional.empty();
         }
     }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * newer programs can add some; missing ones have their defaults.
  */
 public final class DiscoveryJsonCodec {
+    /** Every consumer keeps the decoded values, which can take ten times as much memory. */
+    private static final int MAX_BYTES = 64 * 1024;
+
     private DiscoveryJsonCodec() {}
 
     public static Bytes encode(ServiceInstance instance) {
@@ -125,6 +128,9 @@ public final class DiscoveryJsonCodec {
 
     private static <T> T decode(Bytes value, Function<JsonObject, T> decoder) {
         try {
+            if (value.length() > MAX_BYTES) {
+                throw new IllegalArgumentException("more than " + MAX_BYTES + " bytes");
+            }
             return decoder.apply(JsonParser.parseString(value.toUtf8()).getAsJsonObject());
         } catch (RuntimeException malformed) {
             throw new MalformedValueException(value.toUtf8(), malformed);

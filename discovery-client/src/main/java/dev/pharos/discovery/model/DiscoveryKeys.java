@@ -94,6 +94,9 @@ public record DiscoveryKeys(String folder) {
             return Optional.empty();
         }
         String[] parts = text.substring(rootPrefix().length()).split("/", -1);
+        if (parts[0].isEmpty() || parts[parts.length - 1].isEmpty()) {
+            return Optional.empty();
+        }
         for (KeyType keyType : KeyType.values()) {
             if (parts.length == (keyType == KeyType.SETTINGS ? 2 : 3) && parts[1].equals(keyType.segment)) {
                 return Optional.of(new ParsedKey(parts[0], keyType, keyType == KeyType.SETTINGS ? "" : parts[2]));

@@ -13,8 +13,10 @@ public record InstanceOverride(Optional<InstanceStatus> status, Optional<Integer
         if (status.isEmpty() && weight.isEmpty()) {
             throw new IllegalArgumentException("an override must set a status or a weight");
         }
-        if (weight.filter(number -> number < 0).isPresent()) {
-            throw new IllegalArgumentException("a weight must not be negative: " + weight.get());
+        if (weight.filter(number -> number < 0 || number > ServiceInstance.MAX_WEIGHT)
+                .isPresent()) {
+            throw new IllegalArgumentException(
+                    "a weight must be from 0 to " + ServiceInstance.MAX_WEIGHT + ": " + weight.get());
         }
     }
 

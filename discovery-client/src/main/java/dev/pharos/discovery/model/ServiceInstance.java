@@ -25,7 +25,8 @@ public record ServiceInstance(
         Instant registeredAt) {
     public static final int DEFAULT_WEIGHT = 100;
 
-    private static final int MAX_WEIGHT = 1_000_000;
+    static final int MAX_WEIGHT = 1_000_000;
+
     private static final int MAX_PORT = 65_535;
 
     /**

@@ -49,6 +49,24 @@ final class DiscoveryJsonCodecTest {
     }
 
     @Test
+    void an_override_with_a_weight_that_no_instance_can_have_is_malformed() {
+        assertThatThrownBy(() -> DiscoveryJsonCodec.decodeOverride(Bytes.fromUtf8("{\"weight\":1000001}")))
+                .isInstanceOf(MalformedValueException.class);
+    }
+
+    @Test
+    void huge_and_deep_values_are_refused_in_one_short_line() {
+        for (String value :
+                new String[] {"\"" + "x".repeat(70_000) + "\"", "[\n".repeat(10_000) + "1" + "]".repeat(10_000)}) {
+            assertThatThrownBy(() -> DiscoveryJsonCodec.decodeSettings(Bytes.fromUtf8("{\"a\":" + value + "}")))
+                    .isInstanceOf(MalformedValueException.class)
+                    .message()
+                    .hasSizeLessThan(500)
+                    .hasLineCount(1);
+        }
+    }
+
+    @Test
     void encoded_overrides_and_settings_are_decoded_unchanged() {
         InstanceOverride override = InstanceOverride.status(InstanceStatus.MAINTENANCE, "new disk");
         assertThat(DiscoveryJsonCodec.decodeOverride(DiscoveryJsonCodec.encode(override)))
