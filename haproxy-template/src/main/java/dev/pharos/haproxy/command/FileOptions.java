@@ -2,6 +2,7 @@ package dev.pharos.haproxy.command;
 
 import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
+import dev.pharos.haproxy.render.InputFilter;
 import dev.pharos.haproxy.render.Template;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -43,6 +45,21 @@ final class FileOptions {
 
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "what templates find in 'options'")
     Map<String, String> set = Map.of();
+
+    @Option(
+            names = "--allow-raw-settings",
+            split = ",",
+            paramLabel = "SERVICE",
+            description = "use the settings of these services unchecked, also backend-lines and the like; whoever can"
+                    + " write them can run commands on this machine")
+    List<String> rawServices = List.of();
+
+    @Option(
+            names = "--allow-raw-keys",
+            split = ",",
+            paramLabel = "PREFIX",
+            description = "keep the line breaks in these keys, with the same risk")
+    List<String> rawKeyPrefixes = List.of();
 
     @Option(
             names = "--state",
@@ -94,7 +111,8 @@ final class FileOptions {
         options.put("socket", statsSocket);
         options.put("state", first().resolveSibling("haproxy.state").toString());
         options.putAll(set);
-        return new TemplateRenderer(templates(), options, System.getenv());
+        return new TemplateRenderer(
+                templates(), options, System.getenv(), new InputFilter(Set.copyOf(rawServices), rawKeyPrefixes));
     }
 
     private List<Template> templates() {

@@ -6,27 +6,38 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A port or host that the settings of a service ask for, and that only one service can have.
+ * Something that a service asks for, and that only one service can have: the requests for its name, a host or a port.
  *
- * @param value for a port, the address as in the setting; for a host, the host in lower case with the path
+ * @param value for a port, the address as in the setting; for a host, the host in lower case with the path; for a name,
+ *     the name in lower case
  */
 public record Claim(String service, Kind kind, String value) {
     /** The setting for a dedicated port. */
     public static final String PORT = "port";
 
-    private static final String HOSTS = "hosts";
+    static final String HOSTS = "hosts";
 
-    /** The kind of resource. */
+    /** The kind of resource. If claims have the same age, this order decides. */
     public enum Kind {
+        NAME,
         PORT,
         HOST
     }
 
-    /** Returns all claims in these settings. */
-    public static List<Claim> of(String service, ServiceSettings settings) {
+    /**
+     * Returns all claims of a service. Settings without an effect claim nothing: a service could otherwise let a claim
+     * grow old unnoticed, and then take what another one has.
+     */
+    public static List<Claim> of(String service, ServiceSettings unchecked) {
+        if (!SettingTypes.isWord(service)) {
+            return List.of();
+        }
+        ServiceSettings settings = SettingTypes.check(unchecked, ignored -> {});
         List<Claim> claims = new ArrayList<>();
-        words(settings, PORT).stream().limit(1).forEach(port -> claims.add(new Claim(service, Kind.PORT, port)));
-        for (String host : words(settings, HOSTS)) {
+        claims.add(new Claim(service, Kind.NAME, service.toLowerCase(Locale.ROOT)));
+        settings.get(PORT).ifPresent(port -> claims.add(new Claim(service, Kind.PORT, port)));
+        for (String host :
+                SettingTypes.items(isRouted(settings) ? settings.get(HOSTS).orElse("") : "")) {
             int slash = host.indexOf('/');
             String name = slash < 0 ? host : host.substring(0, slash);
             String path = slash < 0 ? "/" : host.substring(slash);
@@ -35,10 +46,9 @@ public record Claim(String service, Kind kind, String value) {
         return claims;
     }
 
-    private static List<String> words(ServiceSettings settings, String name) {
-        return settings.get(name).stream()
-                .flatMap(text -> List.of(text.split("[,\\s]+")).stream())
-                .filter(word -> !word.isEmpty())
-                .toList();
+    /** Returns whether a service with these settings gets requests by their host. */
+    public static boolean isRouted(ServiceSettings settings) {
+        return !settings.get("mode").orElse("").equals("tcp")
+                && !settings.get("route").orElse("").equals("off");
     }
 }

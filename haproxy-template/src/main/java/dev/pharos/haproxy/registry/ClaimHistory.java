@@ -9,13 +9,13 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,11 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Records in the registry which service claimed a port or a host first, so that the order is the same after a restart
+ * Records in the registry which service claimed a name, a port or a host first, so that the order is the same after a restart
  * and for all instances of this program. A key is written when a service begins to claim something, and deleted when it
- * stops. The revision of the key determines the order:
+ * stops. The key of a name stays, so that a service doesn't lose its requests while it has no instances. The revision of
+ * the key determines the order:
  *
  * <pre>
+ *   FOLDER.claims/SERVICE/name/service
  *   FOLDER.claims/SERVICE/port/9000
  *   FOLDER.claims/SERVICE/host/www.example/shop
  * </pre>
@@ -41,8 +43,8 @@ import java.util.concurrent.TimeoutException;
 final class ClaimHistory implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ClaimHistory.class.getName());
 
-    /** By default, servers accept at most 128 operations in a transaction. */
-    private static final int MAX_AT_ONCE = 50;
+    /** By default, servers accept at most 128 operations in a transaction. One service has fewer claims than this. */
+    private static final int MAX_AT_ONCE = 120;
 
     private static final long LAST_WORDS_SECONDS = 2;
 
@@ -72,7 +74,7 @@ final class ClaimHistory implements AutoCloseable {
         return cache.isReady();
     }
 
-    /** Returns the claims of these services, the oldest first. */
+    /** Returns the claims of these services and the names of former ones, the oldest first. */
     List<Claim> inOrder(Map<String, ServiceSnapshot> services, PrefixSnapshot registry) {
         PrefixSnapshot recorded = cache.snapshot();
         Map<Claim, Long> since = new HashMap<>();
@@ -89,10 +91,19 @@ final class ClaimHistory implements AutoCloseable {
                                 .orElse(Long.MAX_VALUE));
             }
         });
+        for (KeyValue pair : recorded.keyValues()) {
+            String[] parts = pair.key().toUtf8().substring(folder().length()).split("/", -1);
+            if (parts.length == 3 && parts[1].equals("name")) {
+                since.put(new Claim(parts[0], Kind.NAME, parts[2]), pair.modRevision());
+            }
+        }
         return since.keySet().stream()
                 .sorted(Comparator.<Claim>comparingLong(since::get)
-                        .thenComparingLong(claim -> settingsSince.get(claim.service()))
-                        .thenComparing(Claim::service))
+                        .thenComparing(Claim::kind)
+                        .thenComparingLong(claim ->
+                                claim.kind() == Kind.NAME ? 0 : settingsSince.getOrDefault(claim.service(), 0L))
+                        .thenComparing(Claim::service)
+                        .thenComparing(Claim::value))
                 .toList();
     }
 
@@ -106,13 +117,12 @@ final class ClaimHistory implements AutoCloseable {
             return;
         }
         Txn all = Txn.of();
-        Set<String> touched = new LinkedHashSet<>();
         for (Change change : changes.subList(0, Math.min(MAX_AT_ONCE, changes.size()))) {
-            all = all.and(change.condition()).then(change.operation());
-            touched.add(keys.settingsKey(change.service()));
-        }
-        for (String settings : touched) {
-            all = all.and(registry.get(settings).map(Compare::unchanged).orElseGet(() -> Compare.absent(settings)));
+            // Each change has its own conditions, so that a service that keeps writing doesn't hold up the others.
+            String settings = keys.settingsKey(change.service());
+            Compare isCurrent =
+                    registry.get(settings).map(Compare::unchanged).orElseGet(() -> Compare.absent(settings));
+            all = all.then(Txn.when(change.condition(), isCurrent).then(change.operation()));
         }
         writing = client.kv().async().commit(all).whenComplete((done, failure) -> {
             if (failure != null) {
@@ -130,7 +140,8 @@ final class ClaimHistory implements AutoCloseable {
         for (Claim claim : inOrder(services, registry)) {
             String key = key(claim);
             // Settings that only this program has retained don't exist for the others.
-            if (registry.get(keys.settingsKey(claim.service())).isPresent()) {
+            if (claim.kind() == Kind.NAME
+                    || registry.get(keys.settingsKey(claim.service())).isPresent()) {
                 wanted.add(key);
                 if (recorded.get(key).isEmpty()) {
                     changes.add(new Change(claim.service(), Compare.absent(key), Put.of(key, "")));

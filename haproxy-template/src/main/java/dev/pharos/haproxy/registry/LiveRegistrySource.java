@@ -3,6 +3,7 @@ package dev.pharos.haproxy.registry;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.RetainedInstancesFile.RetainedInstances;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,7 +24,7 @@ import java.util.stream.Collectors;
 /**
  * Reads the registry, and protects services against the loss of their instances.
  *
- * <p><b>Guarantee.</b> Reading uses local caches: it never blocks and never fails. While the registry is unreachable,
+ * <p><b>Guarantee.</b> Reading uses local caches: it never fails, and only waits a moment for new host names. While the registry is unreachable,
  * the last state stays. A service loses its last instances only if they deregister, or if the {@link RetentionOptions}
  * allow it. This also holds after a restart of this program.
  *
@@ -46,6 +48,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     private final Map<String, InstanceRetention> memories = new HashMap<>();
     private final RetainedInstancesFile instancesFile;
     private final ClaimHistory claims;
+    private final HostResolver resolver;
     private final SortedMap<String, PlainKeyCache> folders = new TreeMap<>();
 
     private Optional<ConsumerAckPublisher> notices = Optional.empty();
@@ -66,6 +69,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
                 options.guard(),
                 Optional.of(options.cacheFiles().services()));
         this.claims = new ClaimHistory(client, options.keys(), options.cacheFiles(), whenChanged);
+        this.resolver = new HostResolver(HostResolver::askSystem, whenChanged);
         this.instancesFile = new RetainedInstancesFile(options.cacheFiles().kept());
         instancesFile.all().forEach(this::remember);
         long copied = openedAt - catalog.age().toNanos();
@@ -98,13 +102,13 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
             return Optional.empty();
         }
         try {
-            client.kv().withTimeout(QUESTION).get(options.keys().folder());
+            client.kv().withTimeout(QUESTION).get(options.keys().rootPrefix());
             return Optional.empty();
         } catch (CallFailedException failure) {
             if (!failure.isTransient()) {
                 return Optional.of("the registry at " + endpoints()
-                        + " refuses this client. Its --user needs readwrite on the prefix "
-                        + options.keys().folder() + ": " + failure.getMessage());
+                        + " refuses this client. Its --user needs read on the prefix "
+                        + options.keys().rootPrefix() + ": " + failure.getMessage());
             }
             return Optional.of("the registry at " + endpoints()
                     + " does not answer, so nothing is known yet. Start it, or name another one with --endpoints: "
@@ -127,6 +131,11 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         options.cluster().ifPresent(cluster -> offered.remove(cluster.name()));
         notices.ifPresent(all -> all.tell(offered));
         claims.record(catalog.services(), catalog.rawSnapshot());
+    }
+
+    @Override
+    public Set<ParsedKey> malformedKeys() {
+        return catalog.malformedKeys();
     }
 
     /** Returns how old the state is at most. */
@@ -172,8 +181,9 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         options.cluster().ifPresent(cluster -> {
             // The cluster's service is an option of this program, so its claims have priority over those in settings.
             services.put(cluster.name(), cluster.members(client.endpoints()));
-            inOrder.addAll(Claim.of(cluster.name(), services.get(cluster.name()).settings()));
+            inOrder.add(new Claim(cluster.name(), Claim.Kind.PORT, cluster.port()));
         });
+        resolver.resolve(services);
         inOrder.addAll(claims.inOrder(services, catalog.rawSnapshot()));
         RegistrySnapshot registrySnapshot =
                 new RegistrySnapshot(catalog.rawSnapshot().revision(), services, new TreeMap<>(), inOrder);

@@ -1,7 +1,9 @@
 package dev.pharos.haproxy.registry;
 
+import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 
 /** Provides snapshots of the registry. Not thread-safe. */
 public interface RegistrySource {
@@ -15,6 +17,11 @@ public interface RegistrySource {
 
     /** Returns the current state. */
     RegistrySnapshot snapshot();
+
+    /** Returns the keys that snapshots leave out because their values can't be decoded. */
+    default Set<ParsedKey> malformedKeys() {
+        return Set.of();
+    }
 
     /** Adds the keys with these prefixes to later snapshots, once they are loaded. */
     void follow(Collection<String> prefixes);

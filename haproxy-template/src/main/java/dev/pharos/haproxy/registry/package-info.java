@@ -1,6 +1,7 @@
 /**
  * <b>What lives here.</b> {@code RegistrySnapshot} has the services with their instances and settings, and plain keys.
  * {@code LiveRegistrySource} reads them, and retains lost instances as {@code RetentionOptions} say.
+ * {@code SettingTypes} says which settings are valid.
  *
  * <p><b>Where it stands.</b> Above {@code files}; {@code render} makes configurations from the snapshots.
  *

@@ -4,7 +4,9 @@ import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.config.HaproxyConfig;
 import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.Claim.Kind;
+import dev.pharos.haproxy.registry.HostResolver;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import java.net.Inet6Address;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -113,23 +115,33 @@ final class PortConflicts {
 
     private void checkBinds(String service) {
         for (Bind bind : wanted.getOrDefault(service, List.of())) {
-            Optional<String> obstacle = obstacle(bind);
-            if (obstacle.isPresent()) {
-                refused.put(service, "it does not get its port %s: %s".formatted(bind.address(), obstacle.get()));
-                return;
-            }
+            obstacle(bind)
+                    .ifPresent(reason -> refused.putIfAbsent(
+                            service, "it does not get its port %s: %s".formatted(bind.address(), reason)));
         }
+        // Also if it has to wait: a later service would lose the port as soon as this one gets it.
         taken.addAll(wanted.getOrDefault(service, List.of()));
     }
 
     private Optional<String> obstacle(Bind bind) {
         Optional<String> outside = unavailable.entrySet().stream()
-                .filter(other -> other.getKey().overlaps(bind))
+                .filter(other -> other.getKey().isSameAs(bind))
                 .map(Map.Entry::getValue)
                 .findFirst();
         return outside.or(() -> taken.stream()
-                .filter(bind::overlaps)
+                .filter(other -> other.firstPort() <= bind.lastPort() && bind.firstPort() <= other.lastPort())
+                .filter(other -> normalize(bind).overlaps(normalize(other)))
                 .map(other -> other.section().label() + " had " + other.address() + " first")
                 .findFirst());
+    }
+
+    /** Gives all spellings of an IP address the same host. A host name may stand for any address. */
+    private static Bind normalize(Bind bind) {
+        String host = HostResolver.parseAddress(bind.host())
+                .map(address -> address.isAnyLocalAddress() && address instanceof Inet6Address
+                        ? bind.host().equals("::") ? "::" : Bind.ANY
+                        : address.getHostAddress())
+                .orElse(Bind.ANY);
+        return new Bind(bind.section(), bind.address(), host, bind.firstPort(), bind.lastPort(), bind.options());
     }
 }

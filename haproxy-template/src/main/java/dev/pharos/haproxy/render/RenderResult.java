@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param files the files in the order of the templates, followed by those from {@code renderFile}; empty while keys are
  *     missing
  * @param wanted the prefixes of keys that the templates read, but that the snapshot doesn't cover
- * @param refused for each service with a conflict, what it asked for and why it doesn't get it
+ * @param refused for each service that doesn't get everything, what it asked for and why it doesn't get it
  * @param ambiguity describes two sections of HAProxy's configuration that bind the same address; if present, the files
  *     must not be used
  */
@@ -43,10 +43,8 @@ public record RenderResult(
         return ambiguity.isPresent() ? new CommandResult(false, ambiguity.get()) : validator.validate(files);
     }
 
-    /** Returns a copy with the result of the search for port conflicts. */
-    RenderResult with(SortedMap<String, String> ports, Optional<String> ambiguous) {
-        SortedMap<String, String> all = new TreeMap<>(refused);
-        ports.forEach((service, reason) -> all.merge(service, reason, (one, other) -> one + "; " + other));
-        return new RenderResult(files, wanted, all, ambiguous);
+    /** Returns a copy with further refusals, and with the result of the search for port conflicts. */
+    RenderResult with(Refusals more, Optional<String> ambiguous) {
+        return new RenderResult(files, wanted, more.addAll(refused).toMap(), ambiguous);
     }
 }

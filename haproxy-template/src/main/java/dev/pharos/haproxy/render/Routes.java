@@ -1,79 +1,116 @@
 package dev.pharos.haproxy.render;
 
-import dev.pharos.discovery.model.ServiceSettings;
 import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.haproxy.registry.SettingTypes;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The routing table: the service for each host and path. Hosts in settings have priority over the names of services. If
- * several services ask for a host, the first one gets it.
+ * The routing table: the service for each prefix of a request's host and path, of which HAProxy takes the longest. A
+ * name such as {@code shop} claims the prefixes {@code shop/} and {@code shop.}, even while it has no use for them. The oldest
+ * claim gets its prefix with everything below it; a later one only gets a part if the holder shares with it.
  */
 final class Routes {
-    /** The services by the start of a request's host and path. */
-    private final Map<String, String> services = new LinkedHashMap<>();
+    private final RegistrySnapshot snapshot;
 
-    private final SortedMap<String, String> refused = new TreeMap<>();
+    /** The services by their prefixes, including those that they don't use. */
+    private final NavigableMap<String, String> holders = new TreeMap<>();
 
-    private Routes() {}
+    private final Map<String, String> routes = new HashMap<>();
+    private final Refusals refused = new Refusals();
+
+    private Routes(RegistrySnapshot snapshot) {
+        this.snapshot = snapshot;
+    }
 
     static Routes of(RegistrySnapshot snapshot) {
-        Routes routes = new Routes();
         Set<Claim> asked = new LinkedHashSet<>();
-        Set<String> named = new LinkedHashSet<>();
-        snapshot.services().forEach((service, serviceSnapshot) -> {
-            if (isRouted(serviceSnapshot.settings())) {
-                List<Claim> hosts = Claim.of(service, serviceSnapshot.settings()).stream()
-                        .filter(claim -> claim.kind() == Kind.HOST)
-                        .toList();
-                asked.addAll(hosts);
-                if (hosts.isEmpty()) {
-                    named.add(service);
-                }
+        snapshot.services().forEach((name, service) -> asked.addAll(Claim.of(name, service.settings())));
+        Set<Claim> known = new HashSet<>(snapshot.claims());
+        Set<Claim> inOrder = new LinkedHashSet<>();
+        Set<String> withHosts = new HashSet<>();
+        for (Claim claim : asked) {
+            if (claim.kind() == Kind.HOST) {
+                withHosts.add(claim.service());
+            } else if (!known.contains(claim)) {
+                inOrder.add(claim);
             }
-        });
-        Set<Claim> inOrder = new LinkedHashSet<>(snapshot.claims());
-        inOrder.retainAll(asked);
+        }
+        inOrder.addAll(snapshot.claims());
+        inOrder.removeIf(claim -> claim.kind() != Kind.NAME && !asked.contains(claim));
         inOrder.addAll(asked);
-        inOrder.forEach(routes::take);
-        for (String service : named) {
-            String host = SafeNames.of(service).toLowerCase(Locale.ROOT);
-            routes.services.putIfAbsent(host + "/", service);
-            routes.services.putIfAbsent(host + ".", service);
+        Routes routes = new Routes(snapshot);
+        for (Claim claim : inOrder) {
+            String service = claim.service();
+            if (claim.kind() == Kind.HOST) {
+                routes.take(claim.value(), service, true);
+            } else if (claim.kind() == Kind.NAME) {
+                boolean isUsed = asked.contains(claim)
+                        && !withHosts.contains(service)
+                        && Claim.isRouted(snapshot.members(service).settings());
+                routes.take(claim.value() + "/", service, isUsed);
+                routes.take(claim.value() + ".", service, isUsed);
+            }
         }
         return routes;
     }
 
-    private static boolean isRouted(ServiceSettings settings) {
-        return !settings.get("mode").orElse("").equals("tcp")
-                && !settings.get("route").orElse("").equals("off");
-    }
-
-    private void take(Claim host) {
-        String first = services.putIfAbsent(host.value(), host.service());
-        if (first != null && !first.equals(host.service())) {
-            refused.merge(
-                    host.service(),
-                    "it does not get requests for %s: %s had that first".formatted(host.value(), first),
-                    (one, other) -> one + "; " + other);
+    private void take(String prefix, String service, boolean isUsed) {
+        Optional<String> holder = holderOf(prefix).filter(other -> !isSharing(other, service));
+        if (holder.isEmpty()) {
+            holders.put(prefix, service);
+        }
+        if (isUsed && holder.isPresent()) {
+            refuse(service, prefix, holder.get());
+        } else if (isUsed) {
+            routes.put(prefix, service);
+            holders.subMap(prefix, prefix + Character.MAX_VALUE).forEach((below, earlier) -> {
+                if (routes.containsKey(below) && !isSharing(service, earlier)) {
+                    refuse(service, below, earlier);
+                }
+            });
         }
     }
 
+    private Optional<String> holderOf(String prefix) {
+        for (int length = prefix.length(); length > 0; length--) {
+            String holder = holders.get(prefix.substring(0, length));
+            if (holder != null) {
+                return Optional.of(holder);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean isSharing(String holder, String service) {
+        String guests =
+                snapshot.members(holder).settings().get(SettingTypes.SHARE_WITH).orElse("");
+        return holder.equals(service) || SettingTypes.items(guests).contains(service);
+    }
+
+    private void refuse(String service, String prefix, String holder) {
+        refused.add(service, "it does not get requests for %s: %s had that first".formatted(prefix, holder));
+    }
+
     /**
-     * Returns the routes for templates, with the {@code prefix} and the {@code id} of the service, sorted by service.
+     * Returns the routes for templates, with the {@code prefix} and the {@code id} of the service. They are sorted, so
+     * that the age of the claims alone never changes a file.
      */
     List<Map<String, Object>> lines() {
-        List<Map.Entry<String, String>> all = new ArrayList<>(services.entrySet());
-        all.sort(Map.Entry.comparingByValue());
+        List<Map.Entry<String, String>> all = new ArrayList<>(routes.entrySet());
+        all.sort(Map.Entry.<String, String>comparingByValue()
+                .thenComparing(Map.Entry.<String, String>comparingByKey().reversed()));
         return all.stream()
                 .map(route -> Map.<String, Object>of("prefix", route.getKey(), "id", SafeNames.of(route.getValue())))
                 .toList();
@@ -81,6 +118,6 @@ final class Routes {
 
     /** Returns the services that don't get some of their requests, with the reasons. */
     SortedMap<String, String> refused() {
-        return refused;
+        return refused.toMap();
     }
 }

@@ -3,19 +3,19 @@ package dev.pharos.haproxy.render;
 import dev.pharos.discovery.model.InstanceStatus;
 import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.haproxy.registry.SettingTypes;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * Converts services and instances to maps of plain values for templates.
  *
- * <p>Instances that would make a configuration invalid are left out: those without the requested port, and those whose
- * host is neither a name nor an IP address.
+ * <p>The input has passed the {@link InputFilter}. Instances without the requested port are left out.
  */
 final class TemplateModel {
     /** The setting with the name of the port to call, for instances with several ports. */
@@ -23,13 +23,13 @@ final class TemplateModel {
 
     private static final int MAX_WEIGHT = 256;
 
-    /** Host names and IP addresses. Other characters could have a meaning in a configuration. */
-    private static final Pattern HOST = Pattern.compile("[A-Za-z0-9._:%-]+");
+    /** For the sum of a service's weights. With hashes, HAProxy needs almost a kilobyte for each unit. */
+    private static final int MAX_TOTAL_WEIGHT = 65_536;
 
     private final String service;
     private final ServiceSnapshot snapshot;
     private final double scale;
-    private final Set<Integer> numbers = new HashSet<>();
+    private final Map<String, Integer> numbers = new HashMap<>();
 
     private TemplateModel(String service, ServiceSnapshot snapshot) {
         this.service = service;
@@ -38,7 +38,10 @@ final class TemplateModel {
                 .mapToInt(ServiceInstance::weight)
                 .max()
                 .orElse(0);
-        this.scale = heaviest > MAX_WEIGHT ? (double) MAX_WEIGHT / heaviest : 1;
+        int max = Math.min(MAX_WEIGHT, Integer.highestOneBit(MAX_TOTAL_WEIGHT / Math.max(1, snapshot.size())));
+        this.scale = heaviest > max ? (double) max / heaviest : 1;
+        Set<Integer> taken = new HashSet<>();
+        snapshot.instances().forEach(instance -> numbers.put(instance.id(), number(instance.id(), taken)));
     }
 
     static Map<String, Object> ofService(String name, ServiceSnapshot snapshot) {
@@ -62,19 +65,18 @@ final class TemplateModel {
     }
 
     private boolean fits(ServiceInstance instance) {
-        boolean hasPort = snapshot.settings()
+        return snapshot.settings()
                 .get(TARGET)
                 .map(instance.ports()::containsKey)
                 .orElse(!instance.ports().isEmpty());
-        return hasPort && HOST.matcher(instance.host()).matches();
     }
 
     private Map<String, Object> of(ServiceInstance instance) {
         Map<String, Object> one = new LinkedHashMap<>();
         one.put("service", service);
-        one.put("id", instance.id());
+        one.put("id", SettingTypes.isWord(instance.id()) ? instance.id() : SafeNames.of(instance.id()));
         one.put("name", SafeNames.of(instance.id()));
-        one.put("number", number(instance.id()));
+        one.put("number", numbers.getOrDefault(instance.id(), 0));
         one.put("host", instance.host());
         one.put("port", snapshot.settings().get(TARGET).map(instance::port).orElseGet(instance::port));
         one.put("ports", instance.ports());
@@ -92,11 +94,11 @@ final class TemplateModel {
     }
 
     /**
-     * Returns a positive number for an instance that doesn't depend on other instances, unless their hashes collide.
+     * Returns a positive number that isn't taken. It doesn't depend on other instances, unless their hashes collide.
      */
-    private int number(String id) {
+    private static int number(String id, Set<Integer> taken) {
         int number = id.hashCode() & Integer.MAX_VALUE;
-        while (number == 0 || !numbers.add(number)) {
+        while (number == 0 || !taken.add(number)) {
             number = (number + 1) & Integer.MAX_VALUE;
         }
         return number;

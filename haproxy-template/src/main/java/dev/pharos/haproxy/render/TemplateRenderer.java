@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * Renders configuration files from templates and a {@link RegistrySnapshot}.
  *
  * <p><b>Guarantee.</b> The same snapshot, files and environment have the same result. An unknown name in a template is
- * an error, and never an empty text.
+ * an error, and never an empty text. Templates only see what has passed the {@link InputFilter}.
  *
  * <p><b>Limit.</b> Templates are code: their authors can read every file that this program can read.
  *
@@ -36,8 +36,14 @@ public final class TemplateRenderer {
     private final TemplateLoader files = new TemplateLoader();
     private final RegistryFunctions functions;
     private final TemplateExceptionFactory exceptionFactory = new TemplateExceptionFactory(files);
+    private final InputFilter filter;
     private PebbleEngine engine;
     private Map<Bind, String> unavailable = Map.of();
+
+    /** Creates a renderer that trusts nothing in the registry. */
+    public TemplateRenderer(List<Template> templates, Map<String, String> options, Map<String, String> environment) {
+        this(templates, options, environment, InputFilter.STRICT);
+    }
 
     /**
      * Creates a renderer. Templates are loaded when they are rendered.
@@ -45,7 +51,12 @@ public final class TemplateRenderer {
      * @param options the values of {@code options} in templates
      * @param environment the variables for the function {@code env}
      */
-    public TemplateRenderer(List<Template> templates, Map<String, String> options, Map<String, String> environment) {
+    public TemplateRenderer(
+            List<Template> templates,
+            Map<String, String> options,
+            Map<String, String> environment,
+            InputFilter filter) {
+        this.filter = filter;
         this.templates = List.copyOf(templates);
         this.options = Map.copyOf(options);
         this.functions = new RegistryFunctions(environment, files);
@@ -80,11 +91,13 @@ public final class TemplateRenderer {
      *
      * @throws TemplateException if a template has an error
      */
-    public RenderResult render(RegistrySnapshot snapshot) {
+    public RenderResult render(RegistrySnapshot unchecked) {
         if (files.haveChanged()) {
             files.forget();
             engine = build();
         }
+        Refusals refusals = new Refusals();
+        RegistrySnapshot snapshot = filter.apply(unchecked, refusals);
         RenderResult renderResult = renderAll(snapshot);
         RegistrySnapshot left = snapshot;
         SortedMap<String, String> refused = new TreeMap<>();
@@ -93,7 +106,7 @@ public final class TemplateRenderer {
             String config = renderResult.files().get(0).text();
             PortConflicts conflicts = PortConflicts.find(config, left, unavailable);
             if (conflicts.refused().isEmpty()) {
-                return renderResult.with(refused, conflicts.ambiguity());
+                return renderResult.with(refusals.addAll(refused), conflicts.ambiguity());
             }
             refused.putAll(conflicts.refused());
             left = snapshot.withoutPorts(refused.keySet());

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * rollbacks that it asks for. All keys end with this program's session:
  *
  * <pre>
- *   pharos.haproxy/FOLDER/NAME/status          JSON: the current problem, the pin, the list of generations
+ *   pharos.haproxy/FOLDER/NAME/status          JSON: the current problem, conflicts, the pin, the list of generations
  *   pharos.haproxy/FOLDER/NAME/generations/7   JSON with the text of each file by its path, in gzip
  *   pharos.haproxy/FOLDER/NAME/request         "rollback 7" or "resume"; from others, deleted when it is done
  * </pre>
@@ -52,6 +52,7 @@ public final class GenerationPublisher implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Pattern ROLLBACK = Pattern.compile("rollback (\\d{1,18})");
     private static final int MAX_GENERATIONS = 20;
+    private static final int MAX_CONFLICTS = 50;
     private static final int MAX_TEXT_CHARS = 2000;
 
     /** Below the servers' default limit for a request. */
@@ -164,6 +165,11 @@ public final class GenerationPublisher implements AutoCloseable {
         JsonObject json = new JsonObject();
         report.state().trouble().ifPresent(problem -> json.addProperty("problem", shorten(problem.text())));
         report.state().pinned().ifPresent(number -> json.addProperty("pinned", number));
+        JsonArray conflicts = new JsonArray();
+        report.state().conflicts().entrySet().stream()
+                .limit(MAX_CONFLICTS)
+                .forEach(conflict -> conflicts.add(conflict.getKey() + ": " + conflict.getValue()));
+        json.add("conflicts", conflicts);
         JsonArray generations = new JsonArray();
         published.descendingMap().values().forEach(generation -> generations.add(generation.summary()));
         json.add("generations", generations);

@@ -46,7 +46,7 @@ public final class SyncStatus {
     /**
      * The whole status at one moment.
      *
-     * @param conflicts for each service with a conflict, what it asked for and why it doesn't get it
+     * @param conflicts for each service that doesn't get everything, what it asked for and why it doesn't get it
      */
     public record State(
             Map<Event, Long> counts,

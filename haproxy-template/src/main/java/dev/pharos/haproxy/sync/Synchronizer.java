@@ -1,5 +1,6 @@
 package dev.pharos.haproxy.sync;
 
+import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.Generation;
@@ -9,6 +10,7 @@ import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.registry.RegistrySource;
+import dev.pharos.haproxy.render.Refusals;
 import dev.pharos.haproxy.render.RenderResult;
 import dev.pharos.haproxy.render.TemplateException;
 import dev.pharos.haproxy.runtime.ApplyResult;
@@ -19,9 +21,11 @@ import dev.pharos.haproxy.sync.SyncStatus.LastChange;
 import java.io.IOException;
 import java.nio.channels.FileLockInterruptionException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Updates a program from the registry: each round renders the files, validates them, writes them and updates the
@@ -42,7 +46,7 @@ public final class Synchronizer {
     private final SyncPipeline pipeline;
     private final StateFolder state;
     private final SyncStatus status;
-    private final SettingsQuarantine quarantine = new SettingsQuarantine();
+    private final ServiceQuarantine quarantine = new ServiceQuarantine();
     private final ValidConfigFinder finder;
     private final UnavailablePorts ports;
 
@@ -51,6 +55,9 @@ public final class Synchronizer {
 
     /** The pinned generation in the last round. */
     private Optional<Long> pinned = Optional.empty();
+
+    /** The keys that couldn't be decoded in the last round. They cause no news from the registry. */
+    private Set<ParsedKey> malformedKeys = Set.of();
 
     /** The result of a round. */
     public enum RoundResult {
@@ -75,6 +82,7 @@ public final class Synchronizer {
 
     /** Runs one round. Blocks while files are validated and the program is updated, which may include a reload. */
     public RoundResult round() throws InterruptedException {
+        malformedKeys = source.malformedKeys();
         try {
             ProcessLock lock = state.lock();
             try {
@@ -118,7 +126,10 @@ public final class Synchronizer {
             return RoundResult.WAITING;
         }
         RegistrySnapshot snapshot = source.snapshot();
-        RenderResult renderResult = pipeline.renderer().render(quarantine.withAcceptedSettings(snapshot));
+        RenderResult renderResult = finder.render(snapshot);
+        if (renderResult.isComplete() && hasUnavailablePorts(renderResult)) {
+            renderResult = finder.render(snapshot);
+        }
         if (!renderResult.isComplete()) {
             source.follow(renderResult.wanted());
             return RoundResult.WAITING;
@@ -132,17 +143,39 @@ public final class Synchronizer {
             RoundResult result = deliver(snapshot.revision(), before, wanted.files());
             if (result == RoundResult.WELL) {
                 // Not earlier: while a reload is delayed, the previous state is active.
-                status.held(quarantine.held());
-                status.conflicts(wanted.refused())
-                        .forEach(news -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", news));
-                quarantine.accept(quarantine.withAcceptedSettings(snapshot));
-                source.onApplied(snapshot);
+                accept(quarantine.shield(snapshot), wanted);
             }
             return result;
         } catch (ConfigRejectedException rejectedException) {
             reject(snapshot, rejectedException);
             return RoundResult.FAILED;
         }
+    }
+
+    /**
+     * While a port is unavailable, tries new ones before HAProxy does. A service could otherwise make every reload fail,
+     * with another port each time.
+     */
+    private boolean hasUnavailablePorts(RenderResult wanted) throws IOException {
+        Map<Bind, String> known = ports.known();
+        List<TextFile> before = known.isEmpty() ? List.of() : onDisk(wanted.files());
+        if (before.isEmpty() || !pipeline.target().isThere()) {
+            return false;
+        }
+        Map<Bind, String> found =
+                ports.find(before.get(0).text(), wanted.files().get(0).text(), System.nanoTime());
+        pipeline.renderer().setUnavailablePorts(found);
+        return !found.equals(known);
+    }
+
+    private void accept(RegistrySnapshot active, RenderResult rendered) {
+        Refusals refusals = new Refusals().addAll(quarantine.held()).addAll(rendered.refused());
+        malformedKeys.stream().sorted(Comparator.comparing(ParsedKey::id)).forEach(refusals::add);
+        status.held(quarantine.held().keySet());
+        status.conflicts(refusals.toMap())
+                .forEach(news -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", news));
+        quarantine.accept(active);
+        source.onApplied(active);
     }
 
     private RoundResult deliver(long revision, List<TextFile> before, List<TextFile> wanted)
@@ -290,9 +323,11 @@ public final class Synchronizer {
         return isNews;
     }
 
-    /** Returns whether a round is useful without news from the registry, because a template or the pin has changed. */
+    /** Returns whether a round is useful without news from the registry, such as after a change of a template. */
     public boolean isOutdated() {
-        return pipeline.renderer().isOutdated() || !state.pinned().equals(pinned);
+        return pipeline.renderer().isOutdated()
+                || !state.pinned().equals(pinned)
+                || !source.malformedKeys().equals(malformedKeys);
     }
 
     /**

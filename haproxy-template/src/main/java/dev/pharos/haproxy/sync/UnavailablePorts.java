@@ -11,6 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,12 +65,15 @@ final class UnavailablePorts {
         Map<Bind, String> found = new LinkedHashMap<>(known);
         Set<String> passed = new HashSet<>();
         found.keySet().forEach(bind -> passed.add(bind.address()));
-        HaproxyConfig.of(running).binds().forEach(bind -> passed.add(bind.address()));
+        List<Bind> bound = HaproxyConfig.of(running).binds();
         for (Bind bind : HaproxyConfig.of(wanted).binds()) {
-            if (passed.add(bind.address())) {
+            if (passed.add(bind.address()) && bound.stream().noneMatch(bind::isSameAs)) {
+                // HAProxy itself makes the addresses that it has look used.
+                boolean isOwn = bound.stream().anyMatch(bind::overlaps);
                 // If HAProxy isn't running for another reason, a missing permission of this program says nothing about
                 // HAProxy.
                 obstacle(bind)
+                        .filter(reason -> !(isOwn && reason.equals(inUse)))
                         .filter(reason -> isChild || !running.isEmpty() || reason.equals(inUse))
                         .ifPresent(reason -> found.put(bind, reason));
             }

@@ -6,31 +6,34 @@ import dev.pharos.haproxy.files.GenerationStore;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.render.RenderResult;
+import dev.pharos.haproxy.render.TemplateException;
 import dev.pharos.haproxy.render.TemplateRenderer;
+import dev.pharos.haproxy.sync.ServiceQuarantine.Scope;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Finds a configuration that the check accepts: the newest one, or else one without the settings that make it invalid.
+ * Finds a configuration that the check accepts: the newest one, or else one without the changes that make it invalid.
  */
 final class ValidConfigFinder {
     private static final System.Logger LOG = System.getLogger(ValidConfigFinder.class.getName());
 
     private final TemplateRenderer renderer;
     private final ConfigValidator validator;
-    private final SettingsQuarantine quarantine;
+    private final ServiceQuarantine quarantine;
     private final GenerationStore rejected;
     private List<TextFile> accepted = List.of();
 
     /**
      * Creates a finder.
      *
-     * @param rejected stores configurations that were rejected because of the settings of some services
+     * @param rejected stores configurations that were rejected because of some services
      */
     ValidConfigFinder(
             TemplateRenderer renderer,
             ConfigValidator validator,
-            SettingsQuarantine quarantine,
+            ServiceQuarantine quarantine,
             GenerationStore rejected) {
         this.renderer = renderer;
         this.validator = validator;
@@ -39,10 +42,30 @@ final class ValidConfigFinder {
     }
 
     /**
-     * Returns the configuration if it is valid, or else one with invalid settings in quarantine.
+     * Renders the files. A service for which the template fails is put into quarantine.
      *
-     * @param renderResult the configuration from the snapshot without settings that are already in quarantine
-     * @throws ConfigRejectedException if the configuration is invalid even without any new settings
+     * @throws TemplateException if it also fails without the changes of the services
+     */
+    RenderResult render(RegistrySnapshot snapshot) throws IOException, InterruptedException {
+        if (renderer.isOutdated()) {
+            // The former template may have been the cause.
+            quarantine.release(List.copyOf(quarantine.held().keySet()));
+        }
+        try {
+            return renderer.render(quarantine.shield(snapshot));
+        } catch (TemplateException mistake) {
+            if (isolate(snapshot).isEmpty()) {
+                throw mistake;
+            }
+            return renderer.render(quarantine.shield(snapshot));
+        }
+    }
+
+    /**
+     * Returns the configuration if it is valid, or else one with the services that make it invalid in quarantine.
+     *
+     * @param renderResult the result of {@link #render}
+     * @throws ConfigRejectedException if the configuration is invalid even without the changes of the services
      */
     RenderResult judge(RegistrySnapshot snapshot, RenderResult renderResult)
             throws ConfigRejectedException, IOException, InterruptedException {
@@ -55,20 +78,32 @@ final class ValidConfigFinder {
             accepted = files;
             return renderResult;
         }
-        List<String> suspects = quarantine.unacceptedServices(snapshot);
-        quarantine.hold(snapshot, suspects);
-        if (suspects.isEmpty() || !isAccepted(snapshot)) {
-            quarantine.release(suspects);
-            throw new ConfigRejectedException(commandResult.words(), files);
-        }
-        releaseValidSettings(snapshot, suspects);
+        Scope scope = isolate(snapshot).orElseThrow(() -> new ConfigRejectedException(commandResult.words(), files));
         keep(
                 snapshot.revision(),
-                "without the new settings of " + quarantine.held() + ", for " + commandResult.words(),
+                "without the new %s of %s, for %s"
+                        .formatted(scope.text(), quarantine.held().keySet(), commandResult.words()),
                 files);
-        RenderResult spared = render(snapshot);
+        RenderResult spared = renderer.render(quarantine.shield(snapshot));
         accepted = spared.files();
         return spared;
+    }
+
+    /** Holds back as little as makes the configuration valid. Returns which part; empty if nothing helps. */
+    private Optional<Scope> isolate(RegistrySnapshot snapshot) throws IOException, InterruptedException {
+        for (Scope scope : Scope.values()) {
+            List<String> suspects = quarantine.suspects(snapshot, scope);
+            // After a start, a mistake in a template looks like services that are all new and all invalid. They must
+            // not be removed from a HAProxy that serves them.
+            int limit =
+                    scope == Scope.STATE && quarantine.isBlank() ? Math.min(1, suspects.size() - 1) : suspects.size();
+            quarantine.hold(snapshot, suspects, scope, "");
+            if (limit > 0 && check(snapshot).isAccepted() && releaseValid(snapshot, suspects, scope, limit) <= limit) {
+                return Optional.of(scope);
+            }
+            quarantine.release(suspects);
+        }
+        return Optional.empty();
     }
 
     private void keep(long revision, String story, List<TextFile> files) {
@@ -81,29 +116,32 @@ final class ValidConfigFinder {
     }
 
     /**
-     * Finds the invalid settings by bisection: releases each part of the suspects with which the configuration is
-     * valid.
+     * Finds the invalid services by bisection: releases each part of the suspects with which the configuration is valid.
+     * Returns how many stay in quarantine, and gives up when they are more than the limit.
      */
-    private void releaseValidSettings(RegistrySnapshot snapshot, List<String> suspects)
+    private int releaseValid(RegistrySnapshot snapshot, List<String> suspects, Scope scope, int limit)
             throws IOException, InterruptedException {
+        quarantine.release(suspects);
+        CommandResult result = check(snapshot);
+        if (result.isAccepted()) {
+            return 0;
+        }
+        quarantine.hold(snapshot, suspects, scope, result.words());
         int half = suspects.size() / 2;
         if (half == 0) {
-            return;
+            return 1;
         }
-        for (List<String> part : List.of(suspects.subList(0, half), suspects.subList(half, suspects.size()))) {
-            quarantine.release(part);
-            if (!isAccepted(snapshot)) {
-                quarantine.hold(snapshot, part);
-                releaseValidSettings(snapshot, part);
-            }
-        }
+        int held = releaseValid(snapshot, suspects.subList(0, half), scope, limit);
+        return held > limit
+                ? held
+                : held + releaseValid(snapshot, suspects.subList(half, suspects.size()), scope, limit - held);
     }
 
-    private boolean isAccepted(RegistrySnapshot snapshot) throws IOException, InterruptedException {
-        return render(snapshot).judge(validator).isAccepted();
-    }
-
-    private RenderResult render(RegistrySnapshot snapshot) {
-        return renderer.render(quarantine.withAcceptedSettings(snapshot));
+    private CommandResult check(RegistrySnapshot snapshot) throws IOException, InterruptedException {
+        try {
+            return renderer.render(quarantine.shield(snapshot)).judge(validator);
+        } catch (TemplateException mistake) {
+            return new CommandResult(false, String.valueOf(mistake.getMessage()));
+        }
     }
 }

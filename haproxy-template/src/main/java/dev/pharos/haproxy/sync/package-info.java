@@ -5,7 +5,7 @@
  * <pre>
  *   snapshot --&gt; render --&gt; unchanged? --yes--&gt; done
  *                              |no
- *                           validate --rejected--&gt; without new settings --rejected--&gt; stored with the reason
+ *                           validate --rejected--&gt; with a quarantine ----rejected--&gt; stored with the reason
  *                              |                           |
  *                              |  &lt;------------------------+
  *                           plan --reload too early--&gt; postponed

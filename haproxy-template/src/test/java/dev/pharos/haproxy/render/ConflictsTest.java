@@ -14,6 +14,7 @@ import dev.pharos.haproxy.registry.RegistrySnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -126,10 +127,69 @@ final class ConflictsTest {
                 .isEmpty();
     }
 
+    /** Adds a service whose claims are the newest. */
+    private static RegistrySnapshot later(RegistrySnapshot snapshot, String service, String... namesAndValues) {
+        List<Claim> claims = new ArrayList<>(snapshot.claims());
+        claims.addAll(Claim.of(service, settings(namesAndValues)));
+        return with(snapshot, service, namesAndValues).withClaims(claims);
+    }
+
+    private static String routes(RegistrySnapshot snapshot) {
+        return renderer().render(snapshot).files().get(1).text();
+    }
+
+    @Test
+    void the_name_of_a_service_is_only_shared_with_its_consent() {
+        RegistrySnapshot snapshot =
+                later(later(RegistrySnapshot.EMPTY, "pay"), "thief", "hosts", "PAY,pay.example.org,pay/x,free");
+        assertThat(routes(later(later(snapshot, "Pay"), "pay.example"))).isEqualTo("pay/ pay\npay. pay\nfree/ thief\n");
+        assertThat(routes(snapshot.without("pay"))).as("without instances").isEqualTo("free/ thief\n");
+        assertThat(routes(with(snapshot, "pay", "share-with", "thief")))
+                .isEqualTo("pay. pay\npay/x thief\npay/ thief\npay.example.org/ thief\nfree/ thief\n");
+    }
+
+    @Test
+    void a_path_below_a_host_is_only_shared_with_the_consent_of_its_holder() {
+        RegistrySnapshot snapshot = later(
+                later(RegistrySnapshot.EMPTY, "a", "hosts", "one.org,two.org/a"),
+                "b",
+                "hosts",
+                "ONE.org/login,two.org/a/b,two.org/b");
+        assertThat(routes(snapshot)).isEqualTo("two.org/a a\none.org/ a\ntwo.org/b b\n");
+        assertThat(routes(with(snapshot, "a", "hosts", "one.org", "share-with", "c, b")))
+                .contains("one.org/login b\n");
+    }
+
+    @Test
+    void a_new_name_takes_no_host_and_learns_what_it_does_not_get() {
+        RenderResult result = renderer().render(later(later(RegistrySnapshot.EMPTY, "a", "hosts", "api.org"), "api"));
+        assertThat(result.files().get(1).text()).contains("api.org/ a\n");
+        assertThat(result.refused())
+                .containsExactly(Map.entry("api", "it does not get requests for api.org/: a had that first"));
+    }
+
+    @Test
+    void settings_without_an_effect_claim_nothing() {
+        assertThat(Claim.of("a", settings("route", "off", "hosts", "one.org", "port", "80 x")))
+                .noneMatch(claim -> claim.kind() == Kind.HOST || claim.kind() == Kind.PORT);
+    }
+
+    @Test
+    void another_spelling_of_an_address_is_the_same_port() {
+        assertThat(renderer("stats", "[::1]:8404", "http", "localhost:80")
+                        .render(later(
+                                later(RegistrySnapshot.EMPTY, "a", "port", "[0:0::1]:8404"),
+                                "b",
+                                "port",
+                                "127.0.0.1:80"))
+                        .refused())
+                .containsOnlyKeys("a", "b");
+    }
+
     @Test
     void a_host_is_routed_to_the_service_that_claimed_it_first() {
         RegistrySnapshot snapshot = with(
-                        with(RegistrySnapshot.EMPTY, "a", "hosts", "WWW.example, api"),
+                        with(RegistrySnapshot.EMPTY, "a", "hosts", "WWW.example, a.example"),
                         "b",
                         "hosts",
                         "www.example b.example/x")
@@ -138,7 +198,8 @@ final class ConflictsTest {
                         List.of(new Claim("b", Kind.HOST, "www.example/"), new Claim("a", Kind.HOST, "www.example/")));
         TemplateRenderer renderer = renderer();
         RenderResult renderResult = renderer.render(snapshot);
-        assertThat(renderResult.files().get(1).text()).isEqualTo("api/ a\napi. api\nwww.example/ b\nb.example/x b\n");
+        assertThat(renderResult.files().get(1).text())
+                .isEqualTo("a.example/ a\napi/ api\napi. api\nwww.example/ b\nb.example/x b\n");
         assertThat(renderResult.refused())
                 .containsExactly(Map.entry("a", "it does not get requests for www.example/: b had that first"));
         renderer.render(RegistrySnapshot.EMPTY);

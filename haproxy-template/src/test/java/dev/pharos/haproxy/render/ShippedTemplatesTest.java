@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,7 +32,8 @@ final class ShippedTemplatesTest {
                         folder.resolve("s").toString(),
                         "state",
                         folder.resolve("state").toString()),
-                Map.of());
+                Map.of(),
+                new InputFilter(Set.of("web"), List.of()));
     }
 
     private String write(RegistrySnapshot snapshot) throws IOException {
@@ -90,7 +92,8 @@ final class ShippedTemplatesTest {
         String text = write(snapshot);
         assertThat(text)
                 .contains(
-                        "    server b_c-",
+                        "    server _b_20c ",
+                        "    http-request set-header a b\n",
                         "    balance leastconn\n",
                         "    hash-type consistent\n",
                         " proto h2\n",

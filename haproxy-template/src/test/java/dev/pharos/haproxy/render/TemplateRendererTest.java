@@ -2,10 +2,13 @@ package dev.pharos.haproxy.render;
 
 import static dev.pharos.haproxy.TestSnapshots.instance;
 import static dev.pharos.haproxy.TestSnapshots.members;
+import static dev.pharos.haproxy.TestSnapshots.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.discovery.model.InstanceAttributes;
 import dev.pharos.discovery.model.InstanceStatus;
+import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.registry.PlainKey;
@@ -15,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,7 +99,40 @@ final class TemplateRendererTest {
         assertThat(text(grouped)).isEqualTo("127.0.0.1 2");
         assertThat(text("{{ instances('orders') | where('id', 'a') | json }}")).contains("\"port\":1");
         assertThat(text("{{ \"x\ny\" | indent(2) }} {{ 'a b' | word }} {{ 'a.b' | word }}"))
-                .isEqualTo("  x\n  y a_b-806c5cd3 a.b");
+                .isEqualTo("  x\n  y _a_20b a.b");
+    }
+
+    @Test
+    void own_templates_only_get_words_from_a_service() throws IOException {
+        ServiceInstance odd = instance("s", "a\nb", 1)
+                .withAttributes(
+                        new InstanceAttributes("a b", "1;2", Set.of("ok", "$HOME"), Map.of("a", "b", "c", "#")));
+        RegistrySnapshot snapshot = RegistrySnapshot.EMPTY
+                .with("s", members(odd).with(settings("team", "blue", "note", "x\ny")))
+                .with("s\nt", members(instance("s\nt", "a", 1)));
+        String template = "{% for s in services() %}{{ s.settings }}{% for i in s.instances %}"
+                + " {{ i.id }} <{{ i.zone }}{{ i.version }}> {{ i.tags }} {{ i.meta }}{% endfor %}{% endfor %}";
+        RenderResult result = renderer(template).render(snapshot);
+        assertThat(result.files().get(0).text()).isEqualTo("{team=blue} _a_0ab <> [ok] {a=b}");
+        assertThat(result.refused()).containsOnlyKeys("s", "_s_0at");
+    }
+
+    @Test
+    void a_key_is_one_line_unless_the_operator_allows_more() throws IOException {
+        RegistrySnapshot snapshot = RegistrySnapshot.EMPTY.with(
+                "k/",
+                List.of(
+                        new PlainKey("k/a", "1\n2\n", 1),
+                        new PlainKey("k/b", "\"3\\n4\"", 1),
+                        new PlainKey("k/c\nd", "5", 1)));
+        String template = "{{ key('k/a') }}|{{ json(key('k/b')) }}|{{ tree('k/') | length }}";
+        assertThat(renderer(template).render(snapshot).files().get(0).text()).isEqualTo("1 2|3 n4|2");
+        TemplateRenderer trusting = new TemplateRenderer(
+                List.of(new Template(folder.resolve("list.txt").toString(), folder.resolve("target"))),
+                Map.of(),
+                Map.of(),
+                new InputFilter(Set.of(), List.of("k/")));
+        assertThat(trusting.render(snapshot).files().get(0).text()).isEqualTo("1\n2\n|3\n4|3");
     }
 
     @Test

@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs rounds with fixed snapshots, for a program that accepts every file. */
+/** Runs rounds with fixed snapshots, for a program that refuses the port 666 and can't bind 192.0.2.*. */
 final class SynchronizerTest {
     @TempDir
     private Path folder;
@@ -62,7 +62,9 @@ final class SynchronizerTest {
                 Map.of("socket", "s", "state", "t"),
                 Map.of());
         ReloadRateLimiter budget = new ReloadRateLimiter(reloads, Duration.ofDays(1), Duration.ZERO, System.nanoTime());
-        SyncPipeline pipeline = new SyncPipeline(renderer, new ConfigValidator(""), new CommandTarget(""), budget);
+        CommandTarget target = new CommandTarget("! grep -q 192.0.2. '" + folder.resolve("haproxy.cfg") + "'");
+        SyncPipeline pipeline =
+                new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, budget);
         return new Synchronizer(source, pipeline, StateFolder.open(folder.resolve("state"), 10), status);
     }
 
@@ -79,6 +81,66 @@ final class SynchronizerTest {
         offer("a", "9001");
         assertThat(synchronizer.round()).isEqualTo(RoundResult.POSTPONED);
         assertThat(status.state().conflicts()).containsOnlyKeys("b");
+    }
+
+    private void move(String service, int port) {
+        snapshot = snapshot.with(service, members(instance(service, "i", port)));
+    }
+
+    @Test
+    void a_service_whose_instances_are_refused_keeps_its_last_state_alone() throws Exception {
+        move("a", 1001);
+        move("b", 2001);
+        Synchronizer synchronizer = synchronizer("pharos:haproxy.cfg", 10);
+        synchronizer.round();
+        move("a", 666);
+        move("b", 2002);
+        move("c", 666);
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(config()).contains(":1001", ":2002").doesNotContain("backend c");
+        assertThat(status.state().conflicts()).containsOnlyKeys("a", "c");
+        assertThat(status.state().conflicts().get("a")).contains("new state", "127.0.0.1:666");
+        move("a", 1002);
+        synchronizer.round();
+        assertThat(config()).contains(":1002");
+        assertThat(status.state().heldSettings()).containsExactly("c");
+    }
+
+    @Test
+    void a_service_for_which_the_template_fails_is_left_out_until_the_template_changes() throws Exception {
+        String each = "{% for service in services() %}{{ service.name }}@ {% endfor %}";
+        Path own = Files.writeString(folder.resolve("own.cfg"), each.replace("@", "{{ service.settings.port }}"));
+        offer("a", "9000");
+        move("b", 1);
+        Synchronizer synchronizer = synchronizer(own.toString(), 10);
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(config()).isEqualTo("a9000 ");
+        Files.writeString(own, each);
+        synchronizer.round();
+        assertThat(config()).isEqualTo("a@ b@ ");
+    }
+
+    @Test
+    void a_mistake_in_a_template_removes_no_services_after_a_start() throws Exception {
+        Files.writeString(folder.resolve("haproxy.cfg"), "working");
+        Path own = Files.writeString(folder.resolve("own.cfg"), "{% for one in services() %}:666{% endfor %}");
+        for (String service : List.of("a", "b", "c")) {
+            move(service, 1);
+            assertThat(synchronizer(own.toString(), 10).round()).isEqualTo(RoundResult.FAILED);
+            assertThat(config()).isEqualTo("working");
+        }
+    }
+
+    @Test
+    void a_service_that_keeps_asking_for_other_unavailable_ports_only_fails_one_reload() throws Exception {
+        Synchronizer synchronizer = synchronizer("pharos:haproxy.cfg", 10);
+        synchronizer.round();
+        offer("a", "192.0.2.1:9000");
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.FAILED);
+        offer("a", "192.0.2.2:9001");
+        offer("b", "9000");
+        assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
+        assertThat(status.state().conflicts()).containsOnlyKeys("a");
     }
 
     @Test

@@ -72,6 +72,7 @@ final class FollowTest {
                 home,
                 cluster.endpoint(),
                 "--drain=2s",
+                "--allow-raw-settings=spoilt",
                 // All tests together cause many reloads.
                 "--reload-every=1s",
                 "--hook=echo no hook today; exit 1",
