@@ -267,6 +267,14 @@ class ConsolePagesTest {
     }
 
     @Test
+    void a_proxy_says_what_its_services_do_without() {
+        client.put("pharos.haproxy/tenants/p/status", "{generations:[],conflicts:['orders: it is left out']}");
+
+        assertThat(client.page("haproxy?folder=tenants").get("proxies").toString())
+                .contains("\"conflicts\":[\"orders: it is left out\"]");
+    }
+
+    @Test
     void prometheus_gets_targets_with_labels_and_overrides() {
         client.put("discovery/orders/instances/one", INSTANCE);
         client.put("discovery/orders/adjustments/one", "{\"status\":\"draining\"}");

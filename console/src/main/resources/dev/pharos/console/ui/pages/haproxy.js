@@ -33,6 +33,7 @@ function askToResume(proxy) {
 
 function State({ proxy, canChange }) {
   return html`${proxy.problem && html`<${Notice} tone="bad">${proxy.problem}<//>`}
+    ${proxy.conflicts.map(conflict => html`<${Notice} tone="warning">${conflict}<//>`)}
     ${proxy.hasOpenRequest && html`<${Notice}>${t('The proxy hasn’t carried out the last request yet.')}<//>`}
     ${proxy.pinned !== undefined && html`<${Notice} tone="warning">
       <div class="actions">

@@ -2,6 +2,7 @@ package dev.pharos.server.console.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.stream.JsonReader;
 import dev.pharos.kvstore.index.IndexCursor;
@@ -34,6 +35,7 @@ final class HaproxyPage {
     private static final int MAX_PROXIES = 200;
     private static final int MAX_CHANGES = 50;
     private static final int MAX_GENERATION_BYTES = 2 << 20;
+    private static final int MAX_CONFLICTS = 50;
     private static final int MAX_FILES = 100;
     private static final Duration STOPPED_WARNING = Duration.ofHours(24);
     private static final String STATUS = "/status";
@@ -45,7 +47,13 @@ final class HaproxyPage {
     private final List<String> stopped = new ArrayList<>();
 
     /** The status of one running {@code haproxy-template}. */
-    private record Proxy(String name, long lease, String problem, OptionalLong pinned, List<Generation> generations) {}
+    private record Proxy(
+            String name,
+            long lease,
+            String problem,
+            List<String> conflicts,
+            OptionalLong pinned,
+            List<Generation> generations) {}
 
     private record Generation(long number, long timeMillis, long revision, String how) {}
 
@@ -124,6 +132,7 @@ final class HaproxyPage {
                         nameOf(status.key()),
                         status.lease(),
                         request.counted(RegistryReader.string(json, "problem")),
+                        json.has("conflicts") ? conflicts(json.getAsJsonArray("conflicts")) : List.of(),
                         json.has("pinned") ? OptionalLong.of(json.get("pinned").getAsLong()) : OptionalLong.empty(),
                         json.getAsJsonArray("generations").asList().stream()
                                 .map(JsonElement::getAsJsonObject)
@@ -136,11 +145,19 @@ final class HaproxyPage {
                                 .toList()));
     }
 
+    private List<String> conflicts(JsonArray texts) {
+        return texts.asList().stream()
+                .limit(MAX_CONFLICTS)
+                .map(text -> request.counted(text.getAsString()))
+                .toList();
+    }
+
     private JsonObjectBuilder describe(Proxy proxy) {
         Bytes requestKey = Bytes.fromUtf8(prefix + proxy.name() + "/request");
         return new JsonObjectBuilder()
                 .with("name", proxy.name())
                 .with("problem", proxy.problem())
+                .with("conflicts", proxy.conflicts())
                 .with("pinned", proxy.pinned())
                 .with("lease", LeaseExpiries.text(proxy.lease()))
                 .with("requestKey", request.show(requestKey))
