@@ -9,6 +9,8 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.spring.coordination.Leaderships;
+import dev.pharos.spring.coordination.PharosLeaderOnly;
+import dev.pharos.spring.coordination.PharosLocked;
 import dev.pharos.spring.discovery.PharosDiscoveryClient;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.authpb.Permission;
@@ -44,6 +46,16 @@ class SecureClusterTest extends ApplicationFixture {
     @TempDir
     private Path folder;
 
+    static class Jobs {
+        @PharosLocked("orders.report")
+        public String report() {
+            return "done";
+        }
+
+        @PharosLeaderOnly
+        public void plan() {}
+    }
+
     @Test
     void the_documented_grants_suffice() throws Exception {
         TestCertificate certificate = restartWithTls();
@@ -52,7 +64,7 @@ class SecureClusterTest extends ApplicationFixture {
         enableAuth(client.rpc().auth());
 
         ConfigurableApplicationContext application = start(
-                CoordinationTest.Jobs.class,
+                Jobs.class,
                 "pharos.tls.ca-cert=" + certificate.file(),
                 "pharos.auth.username=orders",
                 "pharos.auth.password-file=" + Files.writeString(folder.resolve("password"), PASSWORD + "\n"),
@@ -62,8 +74,7 @@ class SecureClusterTest extends ApplicationFixture {
                 "pharos.discovery.drain-timeout=90s");
 
         assertThat(application.getEnvironment().getProperty("greeting")).isEqualTo("hello");
-        assertThat(application.getBean(CoordinationTest.Jobs.class).ship(1, () -> "done"))
-                .isEqualTo("done");
+        assertThat(application.getBean(Jobs.class).report()).isEqualTo("done");
         await().until(() ->
                 application.getBean(Leaderships.class).held("orders").isPresent());
         assertThat(application.getBean(PharosDiscoveryClient.class).getInstances("stock"))
