@@ -14,6 +14,7 @@ import dev.pharos.haproxy.HaproxyProgram;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.config.ConfigSection;
 import dev.pharos.haproxy.config.HaproxyConfig;
+import dev.pharos.haproxy.config.ServerLine;
 import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.registry.Claim;
@@ -185,6 +186,11 @@ final class HostileServiceTest {
                 .as("%s", context)
                 .isSubsetOf("frontend " + SafeNames.of(name), "backend " + SafeNames.of(name));
         assertThat(sections.toString()).as("%s", context).doesNotContainPattern("[;#$\"'\\\\]");
+        HaproxyConfig.of(text)
+                .backends()
+                .forEach(backend -> assertThat(backend.servers())
+                        .extracting(ServerLine::name)
+                        .doesNotHaveDuplicates());
         List<Bind> binds = HaproxyConfig.of(text).binds();
         assertThat(binds)
                 .as("%s", context)

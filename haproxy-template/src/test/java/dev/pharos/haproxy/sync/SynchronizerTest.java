@@ -24,7 +24,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs rounds with fixed snapshots, for a program that refuses the port 666 and can't bind 192.0.2.*. */
+/** Runs rounds with fixed snapshots, for a program that refuses the port 666 and can't bind 203.0.113.*. */
 final class SynchronizerTest {
     @TempDir
     private Path folder;
@@ -62,9 +62,8 @@ final class SynchronizerTest {
                 Map.of("socket", "s", "state", "t"),
                 Map.of());
         ReloadRateLimiter budget = new ReloadRateLimiter(reloads, Duration.ofDays(1), Duration.ZERO, System.nanoTime());
-        CommandTarget target = new CommandTarget("! grep -q 192.0.2. '" + folder.resolve("haproxy.cfg") + "'");
-        SyncPipeline pipeline =
-                new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, budget);
+        CommandTarget target = new CommandTarget("! grep -q 203.0.113. '" + folder.resolve("haproxy.cfg") + "'");
+        SyncPipeline pipeline = new SyncPipeline(renderer, new ConfigValidator("! grep :666 {file}"), target, budget);
         return new Synchronizer(source, pipeline, StateFolder.open(folder.resolve("state"), 10), status);
     }
 
@@ -135,9 +134,9 @@ final class SynchronizerTest {
     void a_service_that_keeps_asking_for_other_unavailable_ports_only_fails_one_reload() throws Exception {
         Synchronizer synchronizer = synchronizer("pharos:haproxy.cfg", 10);
         synchronizer.round();
-        offer("a", "192.0.2.1:9000");
+        offer("a", "203.0.113.1:9000");
         assertThat(synchronizer.round()).isEqualTo(RoundResult.FAILED);
-        offer("a", "192.0.2.2:9001");
+        offer("a", "203.0.113.2:9001");
         offer("b", "9000");
         assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
         assertThat(status.state().conflicts()).containsOnlyKeys("a");
