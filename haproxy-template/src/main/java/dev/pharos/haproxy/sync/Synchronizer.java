@@ -94,6 +94,8 @@ public final class Synchronizer {
         } catch (TemplateException mistake) {
             return reportFailure(Event.FAILED, "nothing changes, for no files can be made: " + mistake.getMessage());
         } catch (FileLockInterruptionException stopped) {
+            // With the flag still set, the steps of the shutdown would fail, such as saving the registry's copy.
+            boolean unused = Thread.interrupted();
             throw new InterruptedException();
         } catch (IOException | RuntimeException failure) {
             return reportFailure(Event.FAILED, "nothing changes, for something failed: " + failure);

@@ -4,6 +4,7 @@ import static dev.pharos.haproxy.TestSnapshots.instance;
 import static dev.pharos.haproxy.TestSnapshots.members;
 import static dev.pharos.haproxy.TestSnapshots.settings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.files.StateFolder;
@@ -140,6 +141,14 @@ final class SynchronizerTest {
         offer("b", "9000");
         assertThat(synchronizer.round()).isEqualTo(RoundResult.WELL);
         assertThat(status.state().conflicts()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void an_interrupted_round_leaves_the_thread_able_to_shut_down() throws Exception {
+        Synchronizer synchronizer = synchronizer("pharos:haproxy.cfg", 10);
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(synchronizer::round).isInstanceOf(InterruptedException.class);
+        assertThat(Thread.interrupted()).isFalse();
     }
 
     @Test
