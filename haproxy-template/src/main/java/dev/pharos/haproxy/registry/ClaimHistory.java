@@ -26,10 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Records in the registry which service claimed a name, a port or a host first, so that the order is the same after a restart
- * and for all instances of this program. A key is written when a service begins to claim something, and deleted when it
- * stops. The key of a name stays, so that a service doesn't lose its requests while it has no instances. The revision of
- * the key determines the order:
+ * Records in the registry which service claimed a name, a port or a host first, so that the order is the same after a
+ * restart and for all instances of this program. A key is written when a service begins to claim something, and deleted
+ * when it stops. The key of a name stays, so that a service doesn't lose its requests while it has no instances. The
+ * revision of the key determines the order:
  *
  * <pre>
  *   FOLDER.claims/SERVICE/name/service

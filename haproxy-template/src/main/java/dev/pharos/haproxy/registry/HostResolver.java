@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * Replaces the host names of instances by their addresses. HAProxy would look them up one by one in every check and
- * every reload, so one name whose DNS server doesn't answer would delay all services. Here, each service has at most one
- * background thread, and only waits for its own names. A name keeps its last address while lookups fail.
+ * every reload, so one name whose DNS server doesn't answer would delay all services. Here, each service has at most
+ * one background thread, and only waits for its own names. A name keeps its last address while lookups fail.
  *
  * <p>Not thread-safe.
  */

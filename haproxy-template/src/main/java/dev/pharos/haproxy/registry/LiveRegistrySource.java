@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 /**
  * Reads the registry, and protects services against the loss of their instances.
  *
- * <p><b>Guarantee.</b> Reading uses local caches: it never fails, and only waits a moment for new host names. While the registry is unreachable,
- * the last state stays. A service loses its last instances only if they deregister, or if the {@link RetentionOptions}
- * allow it. This also holds after a restart of this program.
+ * <p><b>Guarantee.</b> Reading uses local caches: it never fails, and only waits a moment for new host names. While the
+ * registry is unreachable, the last state stays. A service loses its last instances only if they deregister, or if the
+ * {@link RetentionOptions} allow it. This also holds after a restart of this program.
  *
  * <p><b>Limit.</b> An address may therefore belong to a dead instance; callers need health checks.
  *

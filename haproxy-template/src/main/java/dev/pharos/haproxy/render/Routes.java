@@ -18,8 +18,8 @@ import java.util.TreeMap;
 
 /**
  * The routing table: the service for each prefix of a request's host and path, of which HAProxy takes the longest. A
- * name such as {@code shop} claims the prefixes {@code shop/} and {@code shop.}, even while it has no use for them. The oldest
- * claim gets its prefix with everything below it; a later one only gets a part if the holder shares with it.
+ * name such as {@code shop} claims the prefixes {@code shop/} and {@code shop.}, even while it has no use for them. The
+ * oldest claim gets its prefix with everything below it; a later one only gets a part if the holder shares with it.
  */
 final class Routes {
     private final RegistrySnapshot snapshot;

@@ -13,9 +13,9 @@ final class SafeNames {
     private SafeNames() {}
 
     /**
-     * Returns the name itself if it is safe, isn't reserved and doesn't begin with an underscore. Any other name gets an
-     * underscore in front, and its underscores and unsafe bytes become {@code _XX}: "a b" is {@code _a_20b}. This can be
-     * reversed, so different names have different results.
+     * Returns the name itself if it is safe, isn't reserved and doesn't begin with an underscore. Any other name gets
+     * an underscore in front, and its underscores and unsafe bytes become {@code _XX}: "a b" is {@code _a_20b}. This
+     * can be reversed, so different names have different results.
      */
     static String of(String name) {
         if (name.chars().allMatch(SafeNames::isSafe) && !name.startsWith("_") && !RESERVED.contains(name)) {

@@ -155,8 +155,8 @@ public final class Synchronizer {
     }
 
     /**
-     * While a port is unavailable, tries new ones before HAProxy does. A service could otherwise make every reload fail,
-     * with another port each time.
+     * While a port is unavailable, tries new ones before HAProxy does. A service could otherwise make every reload
+     * fail, with another port each time.
      */
     private boolean hasUnavailablePorts(RenderResult wanted) throws IOException {
         Map<Bind, String> known = ports.known();

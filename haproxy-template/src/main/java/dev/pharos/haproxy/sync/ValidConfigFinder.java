@@ -116,8 +116,8 @@ final class ValidConfigFinder {
     }
 
     /**
-     * Finds the invalid services by bisection: releases each part of the suspects with which the configuration is valid.
-     * Returns how many stay in quarantine, and gives up when they are more than the limit.
+     * Finds the invalid services by bisection: releases each part of the suspects with which the configuration is
+     * valid. Returns how many stay in quarantine, and gives up when they are more than the limit.
      */
     private int releaseValid(RegistrySnapshot snapshot, List<String> suspects, Scope scope, int limit)
             throws IOException, InterruptedException {

@@ -62,7 +62,8 @@ final class HostileServiceTest {
                     "port",
                     "80|*:80|0.0.0.0:5432|[::]:5432|[0::0]:80|:8404|9000|[::1]:9000|0|65536|1-9000|9,80|a:1|/a"),
             Map.entry(
-                    "hosts", "shop|SHOP.example.org|shop/a|pay.example.org/login|www.org/pay/|www.org|a.org/%20,b.org"),
+                    "hosts",
+                    "shop|SHOP.example.org|shop/a|pay.example.org/login|www.org/pay/|www.org" + "|a.org/%20,b.org"),
             Map.entry("share-with", "shop|payments"),
             Map.entry("route", "on|off"),
             Map.entry("target", "http|other"),
@@ -70,7 +71,8 @@ final class HostileServiceTest {
             Map.entry(
                     "balance",
                     "first|source|leastconn|random(2)|random(0)|uri|uri len 1 depth 2 whole path-only"
-                            + "|uri len 0|url_param a check_post|url_param|hdr(a) use_domain_only|hdr()|rdp-cookie(a)|hash a"),
+                            + "|uri len 0|url_param a check_post|url_param|hdr(a) use_domain_only"
+                            + "|hdr()|rdp-cookie(a)|hash a"),
             Map.entry("sticky", "cookie|source|off"),
             Map.entry("check", "tcp|http|http|grpc|off"),
             Map.entry("check-path", "/|/a?b=%20&c|/%|a"),
