@@ -21,6 +21,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcMetrics extends ServerStreamTracer.Factory {
     private static final Buckets SECONDS = Buckets.of(.005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10);
+
+    /** How gRPC ends the calls of a client that has gone away. They count as cancelled, as etcd's alerts expect. */
+    private static final Set<String> CONNECTION_LOST =
+            Set.of("connection terminated for unknown reason", "io exception", "channel closed");
 
     private final LabelledMetric<Counter> started;
     private final LabelledMetric<Counter> handled;
@@ -198,7 +203,10 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
-            method.handled[status.getCode().value()].increment();
+            Status.Code code = CONNECTION_LOST.contains(String.valueOf(status.getDescription()))
+                    ? Status.Code.CANCELLED
+                    : status.getCode();
+            method.handled[code.value()].increment();
             long nanos = System.nanoTime() - startNanos;
             Histogram handling = method.handling;
             if (handling != null) {

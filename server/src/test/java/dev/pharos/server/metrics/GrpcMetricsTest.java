@@ -3,6 +3,7 @@ package dev.pharos.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.server.Await;
 import dev.pharos.server.config.HttpOptions.MetricsDetail;
 import dev.pharos.wire.error.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
@@ -28,6 +29,10 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -164,6 +169,40 @@ final class GrpcMetricsTest {
 
         requests.onError(Status.CANCELLED.asException());
         assertThat(handled("Bidi", "bidi_stream", "Canceled")).isEqualTo("1");
+    }
+
+    @Test
+    void a_stream_whose_connection_is_lost_counts_as_cancelled() throws IOException {
+        Server tcp = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addStreamTracerFactory(metrics.grpc())
+                .addService(echo)
+                .build()
+                .start();
+        NioSocketChannel socket = new NioSocketChannel();
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        ManagedChannel client = NettyChannelBuilder.forAddress(
+                        tcp.getListenSockets().get(0))
+                .eventLoopGroup(loop)
+                .channelFactory(() -> socket)
+                .usePlaintext()
+                .build();
+        try {
+            ClientCalls.asyncBidiStreamingCall(client.newCall(EchoService.BIDI, CallOptions.DEFAULT), new Sink())
+                    .onNext("a");
+            Await.until(
+                    "the stream is open",
+                    () -> method("grpc_server_msg_sent_total", "Bidi", "bidi_stream")
+                            .equals("1"));
+
+            socket.shutdown().syncUninterruptibly();
+
+            Await.until("the stream has ended", () -> sumOfHandled() == 1);
+            assertThat(handled("Bidi", "bidi_stream", "Canceled")).isEqualTo("1");
+        } finally {
+            client.shutdownNow();
+            tcp.shutdownNow();
+            loop.shutdownGracefully().syncUninterruptibly();
+        }
     }
 
     @Test
