@@ -382,7 +382,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>-ea ${test.memory} ${test.jvm}</argLine>
+            <argLine>
+              "@${maven.multiModuleProjectDirectory}/bin/jvm.options" -ea -Dio.netty.leakDetection.level=simple
+              ${test.memory} ${test.jvm}
+            </argLine>
             <forkCount>${test.forks}</forkCount>
             <groups>(${chosen.tests}) &amp; !safety</groups>
             <runOrder>alphabetical</runOrder>

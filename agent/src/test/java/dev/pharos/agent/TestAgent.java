@@ -3,6 +3,7 @@ package dev.pharos.agent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -86,7 +87,8 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
 
     Process startProcess(String endpoint, String... flags) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                TestJvm.JAVA,
+                TestJvm.OPTIONS,
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),

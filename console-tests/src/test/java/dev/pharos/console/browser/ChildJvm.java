@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.ServerMain;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +14,8 @@ import java.util.List;
 record ChildJvm(Process process) implements AutoCloseable {
     static ChildJvm start(Class<?> main, Path log, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                TestJvm.JAVA,
+                TestJvm.OPTIONS,
                 "-Xmx768m",
                 "-cp",
                 System.getProperty("java.class.path"),

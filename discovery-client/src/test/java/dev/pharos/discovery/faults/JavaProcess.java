@@ -1,5 +1,6 @@
 package dev.pharos.discovery.faults;
 
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -23,7 +24,8 @@ public final class JavaProcess implements AutoCloseable {
      */
     public static JavaProcess start(Class<?> main, Path log, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                TestJvm.JAVA,
+                TestJvm.OPTIONS,
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",

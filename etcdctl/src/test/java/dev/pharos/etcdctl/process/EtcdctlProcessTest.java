@@ -8,6 +8,7 @@ import dev.pharos.etcdctl.EtcdctlMain;
 import dev.pharos.etcdctl.golden.ProgramResult;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.dns.LoopbackNameServer;
+import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import java.io.IOException;
@@ -57,9 +58,9 @@ final class EtcdctlProcessTest {
     }
 
     private ProcessBuilder builder(String line, String endpoint) {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String program = "'" + java + "' -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" " + EtcdctlMain.class.getName()
-                + " --endpoints " + endpoint + " ";
+        String program =
+                "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" "
+                        + EtcdctlMain.class.getName() + " --endpoints " + endpoint + " ";
         ProcessBuilder builder =
                 new ProcessBuilder("/bin/sh", "-c", line.replace("etcdctl ", program)).directory(directory.toFile());
         builder.environment().put("TEST_CLASSES", System.getProperty("java.class.path"));

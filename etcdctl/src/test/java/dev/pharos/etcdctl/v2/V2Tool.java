@@ -8,6 +8,7 @@ import dev.pharos.etcdctl.golden.ProgramResult;
 import dev.pharos.etcdctl.runtime.ProcessContext;
 import dev.pharos.etcdctl.text.ByteText;
 import dev.pharos.etcdctl.text.ShellWords;
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -62,9 +63,9 @@ enum V2Tool {
     /** Starts a command as a process. */
     Process start(Map<String, String> environment, String line) throws IOException {
         assumeTrue(this == OURS || Files.isExecutable(INSTALLED), "skipped: " + INSTALLED + " is not installed");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String program = this == OURS
-                ? "'" + java + "' -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" " + EtcdctlMain.class.getName()
+                ? "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" "
+                        + EtcdctlMain.class.getName()
                 : INSTALLED.toString();
         // Java can't pass arbitrary bytes as arguments, so printf makes the line from octal escapes.
         StringBuilder escaped = new StringBuilder();

@@ -4,6 +4,7 @@ import dev.pharos.haproxy.HaproxyTemplateMain;
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;
 import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -64,7 +65,8 @@ public final class TemplateProcess implements AutoCloseable {
 
     private static Process start(Path home, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                TestJvm.JAVA,
+                TestJvm.OPTIONS,
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",

@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public record ServerSettings(
 
     public static ServerSettings in(Path folder) {
         List<String> jvm = List.of(
-                "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xshare:auto", "-ea");
+                "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-ea");
         return new ServerSettings(folder, Ports.choose(), List.of(), jvm, List.of(), Map.of());
     }
 
@@ -97,7 +98,7 @@ public record ServerSettings(
 
     List<String> command() {
         List<String> command = new ArrayList<>(before);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of(TestJvm.JAVA, TestJvm.OPTIONS, "-Dio.netty.leakDetection.level=simple"));
         command.addAll(jvm);
         command.add("-Djava.io.tmpdir=" + scratch());
         command.add("-Djava.library.path=" + NativeFolder.path());

@@ -2,6 +2,7 @@ package dev.pharos.server.launch;
 
 import dev.pharos.server.chaos.NativeFolder;
 import dev.pharos.server.launch.Launcher.Ended;
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -54,11 +55,11 @@ final class ClusterScriptFolder implements AutoCloseable {
 
     static ClusterScriptFolder in(Path root) throws IOException {
         Path scratch = Files.createDirectory(root.resolve("scratch"));
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return with(
                 root,
-                "export MALLOC_ARENA_MAX=2\nexec '" + java + "' -Xmx160m -XX:TieredStopAtLevel=1"
-                        + " -XX:+UseSerialGC -XX:-UsePerfData -Xshare:auto -Djava.io.tmpdir='" + scratch + "'"
+                "export MALLOC_ARENA_MAX=2\nexec '" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS
+                        + "' -Xmx160m -XX:TieredStopAtLevel=1"
+                        + " -XX:+UseSerialGC -Xshare:auto -Djava.io.tmpdir='" + scratch + "'"
                         + " -Djava.library.path='" + NativeFolder.path() + "' -cp '"
                         + System.getProperty("java.class.path") + "' dev.pharos.server.ServerMain \"$@\"\n");
     }

@@ -58,6 +58,7 @@ final class Launcher {
         program(home.resolve("bin/java"), """
                 echo "pid=$$"
                 echo "arenas=$MALLOC_ARENA_MAX"
+                echo "tool-options=$JAVA_TOOL_OPTIONS"
                 for each in "$@"; do echo "<$each>"; done
                 """);
         program(home.resolve("bin/javac"), "");

@@ -81,6 +81,31 @@ class LauncherTest {
     }
 
     @Test
+    void the_server_and_the_tests_share_their_options() throws IOException {
+        Path script = distribution();
+        Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");
+        assertThat(run(script, Map.of("JAVA_HOME", java.toString())).out())
+                .contains("<@" + script.toRealPath().resolveSibling("jvm.options") + ">", "<-XX:+UseG1GC>")
+                .doesNotContain("netty", "-Xlog", "Warnings");
+        assertThat(System.getProperty("io.netty.buffer.checkBounds")).isEqualTo("true");
+    }
+
+    @Test
+    void the_variables_of_the_jvm_apply_and_may_choose_the_collector() throws IOException {
+        Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");
+        Ended ended = run(distribution(), Map.of("JAVA_HOME", java.toString(), "JAVA_TOOL_OPTIONS", "-XX:+UseZGC"));
+        assertThat(ended.out()).contains("tool-options=-XX:+UseZGC").doesNotContain("G1");
+    }
+
+    @Test
+    void a_failed_training_run_keeps_its_output() throws IOException {
+        Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");
+        Ended ended = run(distribution(), Map.of("JAVA_HOME", java.toString(), "PHAROS_PREPARE", "1"));
+        assertThat(ended.err()).contains("unpacked/pharos.training.log");
+        assertThat(folder.resolve("unpacked/pharos.training.log")).content().contains("ServerTrainingRun");
+    }
+
+    @Test
     void a_record_of_classes_is_used_where_there_is_one() throws IOException, InterruptedException {
         Path script = distribution();
         Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");

@@ -7,6 +7,7 @@ class TestkitArchitectureTest {
             .allow("architecture")
             .allow("dns")
             .allow("proxy")
+            .allow("jvm")
             .allow("tls")
             .allow("etcd")
             .allow("history")
