@@ -61,6 +61,15 @@ final class ServerProcess {
 
     private void activateFailpoints() throws InterruptedException {
         FailpointEnvironment failpoints = new FailpointEnvironment(environment);
+        if (!options.diagnostics().hasFailpoints()) {
+            if (failpoints.isSet()) {
+                log.warn("the variables for failpoints are ignored; unset them, or add --enable-failpoints in a test")
+                        .write();
+            }
+            return;
+        }
+        log.warn("--enable-failpoints is set: this member can be made to fail on purpose; use it only in tests")
+                .write();
         try {
             failpoints.activate();
             if (failpoints.endpoint().isPresent()) {

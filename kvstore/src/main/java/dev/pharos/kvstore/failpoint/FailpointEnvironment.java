@@ -35,6 +35,11 @@ public final class FailpointEnvironment {
         this.environment = Map.copyOf(environment);
     }
 
+    /** Whether any of the variables is set. */
+    public boolean isSet() {
+        return environment.containsKey(ENDPOINT) || VARIABLES.stream().anyMatch(environment::containsKey);
+    }
+
     /**
      * Enables the failpoints in the variables. Unknown names are logged and ignored, because test tools also name
      * failpoints of other releases.

@@ -8,6 +8,11 @@ import java.time.Duration;
  *
  * @param slowRequestThreshold log requests that take longer
  * @param slowApplyThreshold log entries that take longer to apply
+ * @param hasFailpoints whether environment variables may enable failpoints
  */
 public record DiagnosticsOptions(
-        LogOptions log, Duration slowRequestThreshold, Duration slowApplyThreshold, Duration downgradeCheckInterval) {}
+        LogOptions log,
+        Duration slowRequestThreshold,
+        Duration slowApplyThreshold,
+        Duration downgradeCheckInterval,
+        boolean hasFailpoints) {}

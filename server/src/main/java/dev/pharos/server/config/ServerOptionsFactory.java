@@ -267,6 +267,7 @@ final class ServerOptionsFactory {
                 LogFlags.read(values),
                 values.duration("warning-unary-request-duration"),
                 values.duration("warning-apply-duration"),
-                values.duration("downgrade-check-time"));
+                values.duration("downgrade-check-time"),
+                values.isTrue("enable-failpoints"));
     }
 }

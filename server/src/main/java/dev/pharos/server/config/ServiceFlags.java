@@ -85,6 +85,7 @@ final class ServiceFlags {
                         flag("compaction-batch-limit", INT, "0", "Revisions removed in one step of a compaction."),
                         flag("compaction-sleep-interval", DURATION, "0s", "Pause between two steps."),
                         flag("unsafe-no-fsync", BOOL, "false", "Don't wait for the disk; data may be lost."),
+                        flag("enable-failpoints", BOOL, "false", "For tests: let GOFAIL_ variables inject faults."),
                         flag("backend-batch-interval", DURATION, "0s", "Longest time between two commits.")
                                 .withNoEffect(OTHER_ENGINE),
                         flag("backend-batch-limit", INT, "0", "Operations between two commits.")

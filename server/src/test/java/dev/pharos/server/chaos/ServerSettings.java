@@ -30,8 +30,7 @@ public record ServerSettings(
     private static final String FAILPOINTS = "GOFAIL_FAILPOINTS";
 
     public static ServerSettings in(Path folder) {
-        List<String> jvm = List.of(
-                "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-ea");
+        List<String> jvm = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-ea");
         return new ServerSettings(folder, Ports.choose(), List.of(), jvm, List.of(), Map.of());
     }
 
@@ -110,6 +109,9 @@ public record ServerSettings(
         command.addAll(List.of("--listen-client-urls", clients, "--advertise-client-urls", clients));
         command.addAll(List.of("--listen-peer-urls", peers, "--initial-advertise-peer-urls", peers));
         command.addAll(List.of("--initial-cluster", "one=" + peers));
+        if (environment.keySet().stream().anyMatch(name -> name.startsWith("GOFAIL_"))) {
+            command.add("--enable-failpoints");
+        }
         command.addAll(flags);
         return command;
     }

@@ -83,6 +83,7 @@ class FlagTableTest {
                         "auto-join",
                         "port-offset",
                         "enable-console",
+                        "enable-failpoints",
                         "max-connections-per-address",
                         "audit-log",
                         "audit-log-max-size",
