@@ -12,6 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -78,6 +79,13 @@ final class ConfigFileReader {
             LoadSettings settings =
                     LoadSettings.builder().setAllowDuplicateKeys(true).build();
             return new Compose(settings).composeString(text);
+        } catch (MarkedYamlEngineException e) {
+            // Its message quotes the line, and a password that begins with * would be named as an alias.
+            throw new InvalidOptionException("error converting YAML to JSON: yaml: "
+                    + e.getProblemMark()
+                            .map(mark -> "line " + (mark.getLine() + 1) + ": ")
+                            .orElse("")
+                    + e.getProblem().replaceFirst("(?<=undefined alias).*", ""));
         } catch (YamlEngineException e) {
             throw new InvalidOptionException("error converting YAML to JSON: yaml: " + e.getMessage());
         }

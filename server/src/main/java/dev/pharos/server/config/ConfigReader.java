@@ -63,7 +63,7 @@ public final class ConfigReader {
         } catch (InvalidOptionException e) {
             return new ConfigResult.Failure(2, e.text() + "\n" + HelpText.USAGE + commandLine.hint(), List.of());
         }
-        log.info("Running: ", new LogField("args", arguments));
+        log.info("Running: ", new LogField("args", Passwords.hide(arguments)));
         try {
             if (!commandLine.remainingArguments().isEmpty()) {
                 throw new InvalidOptionException(

@@ -42,6 +42,7 @@ public sealed interface ConfigResult {
      */
     record Failure(int exitCode, String stderr, List<EarlyLogEntry> notices) implements ConfigResult {
         public Failure {
+            stderr = Passwords.hideInUrls(stderr);
             notices = List.copyOf(notices);
         }
 

@@ -4,6 +4,7 @@ import dev.pharos.server.logging.LogField;
 import dev.pharos.server.logging.LogLevel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Collects log entries while the configuration is read and the log isn't open yet. Owned by the thread that reads the
@@ -21,7 +22,12 @@ final class EarlyLog {
     }
 
     void add(LogLevel level, String message, LogField... fields) {
-        entries.add(new EarlyLogEntry(level, message, List.of(fields)));
+        List<LogField> safe = Stream.of(fields)
+                .map(field -> field.value() instanceof String text
+                        ? new LogField(field.name(), Passwords.hideInUrls(text))
+                        : field)
+                .toList();
+        entries.add(new EarlyLogEntry(level, message, safe));
     }
 
     List<EarlyLogEntry> entries() {

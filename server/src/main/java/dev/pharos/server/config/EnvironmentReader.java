@@ -91,7 +91,7 @@ final class EnvironmentReader {
         log.info(
                 "recognized and used environment variable",
                 new LogField("variable-name", name),
-                new LogField("variable-value", flag.endsWith("-password") ? "(hidden)" : value));
+                new LogField("variable-value", Passwords.hide(flag, value)));
     }
 
     private void warnAboutVersion() {
@@ -106,10 +106,11 @@ final class EnvironmentReader {
 
     private void warnAboutUnknown(List<String> known) {
         Set<String> names = Set.copyOf(known);
-        environment.forEach((name, value) -> {
+        environment.keySet().forEach(name -> {
             boolean hasPrefix = name.startsWith(ETCD) || name.startsWith(PHAROS);
             if (hasPrefix && !names.contains(name)) {
-                log.warn("unrecognized environment variable", new LogField("environment-variable", name + "=" + value));
+                // Without its value, which may be a secret such as ETCD_ROOT_PASSWORD.
+                log.warn("unrecognized environment variable", new LogField("environment-variable", name));
             }
         });
     }

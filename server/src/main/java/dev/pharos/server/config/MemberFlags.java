@@ -152,6 +152,8 @@ final class MemberFlags {
                         flag("discovery-user", TEXT, "", "user or user:password.")
                                 .withFileKey(DISCOVERY_CLIENT_KEY + "auth.username"),
                         flag("discovery-password", TEXT, "", "Password.")
-                                .withFileKey(DISCOVERY_CLIENT_KEY + "auth.password")));
+                                .withFileKey(DISCOVERY_CLIENT_KEY + "auth.password"),
+                        flag("discovery-password-file", TEXT, "", "File with the password in its first line.")
+                                .withFileKey(DISCOVERY_CLIENT_KEY + "auth.password-file")));
     }
 }

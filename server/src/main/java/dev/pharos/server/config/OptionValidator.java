@@ -34,6 +34,11 @@ final class OptionValidator {
         rejectIf(
                 values.text("discovery-fallback").equals("proxy"),
                 "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
+        for (String flag : List.of("initial-cluster", "discovery", "discovery-endpoints")) {
+            rejectIf(
+                    !Passwords.hideInUrls(values.text(flag)).equals(values.text(flag)),
+                    "--" + flag + " has a URL with a password; remove it, and use --discovery-user for a login");
+        }
         LogFlags.read(values);
         checkAddresses();
         checkBootstrap();

@@ -12,6 +12,8 @@ import dev.pharos.server.config.ServiceOptions.SocketOptions;
 import dev.pharos.server.logging.LogField;
 import dev.pharos.server.logging.LogRotation;
 import dev.pharos.wire.text.GoDuration;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,9 +84,22 @@ final class ServerOptionsFactory {
                 discovery());
     }
 
+    private String discoveryPasswordFromFile() {
+        String file = values.text("discovery-password-file");
+        try {
+            return file.isEmpty()
+                    ? ""
+                    : Files.readString(Path.of(file)).lines().findFirst().orElse("");
+        } catch (IOException unreadable) {
+            throw new InvalidOptionException("cannot read --discovery-password-file " + file + ": " + unreadable);
+        }
+    }
+
     private ClusterDiscoveryOptions discovery() {
         String[] user = values.text("discovery-user").split(":", 2);
-        String password = user.length > 1 ? user[1] : values.text("discovery-password");
+        String password = user.length > 1
+                ? user[1]
+                : values.nonEmpty("discovery-password").orElseGet(this::discoveryPasswordFromFile);
         return new ClusterDiscoveryOptions(
                 values.names("discovery-endpoints"),
                 values.text("discovery-token"),

@@ -61,7 +61,7 @@ class EnvironmentReaderTest {
                 .filteredOn(logEntry -> logEntry.message().equals("unrecognized environment variable"))
                 .singleElement()
                 .extracting(logEntry -> logEntry.fields().get(0).value())
-                .isEqualTo("ETCD_FOO=1");
+                .isEqualTo("ETCD_FOO");
         assertThat(TestConfigReader.messages(result.notices())).contains("cannot set special environment variable");
     }
 

@@ -81,6 +81,7 @@ class FlagTableTest {
                 .filteredOn(name -> !etcdFlags.contains(name))
                 .containsExactlyInAnyOrder(
                         "auto-join",
+                        "discovery-password-file",
                         "port-offset",
                         "enable-console",
                         "enable-failpoints",

@@ -1,0 +1,39 @@
+package dev.pharos.server.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Keeps the passwords in options out of the log and out of error messages. */
+final class Passwords {
+    private static final String HIDDEN = "(hidden)";
+    private static final Pattern IN_URL = Pattern.compile("(?<=:)[^\\s/]+(?=@)");
+
+    private Passwords() {}
+
+    /** Hides the password in each {@code USER:PASSWORD@HOST} of a text. */
+    static String hideInUrls(String text) {
+        return IN_URL.matcher(text).replaceAll(HIDDEN);
+    }
+
+    /** Returns the value of a flag as it may be logged. */
+    static String hide(String flag, String value) {
+        if (flag.endsWith("-password")) {
+            return HIDDEN;
+        }
+        return flag.endsWith("-user") ? value.replaceFirst("(?s):.*", ":" + HIDDEN) : hideInUrls(value);
+    }
+
+    /** Returns a command line as it may be logged. */
+    static List<String> hide(List<String> arguments) {
+        List<String> safe = new ArrayList<>();
+        String previous = "";
+        for (String argument : arguments) {
+            String word = previous.startsWith("-") && !previous.contains("=") ? hide(previous, argument) : argument;
+            String[] parts = word.split("=", 2);
+            safe.add(parts.length == 2 ? parts[0] + "=" + hide(parts[0], parts[1]) : hideInUrls(word));
+            previous = argument;
+        }
+        return safe;
+    }
+}
