@@ -46,7 +46,8 @@ public final class AgentMain {
             exit(
                     2,
                     FileDescriptor.err,
-                    "pharos-agent: " + unknown.getMessage()
+                    // What follows an unknown option, such as --password, may be a secret.
+                    "pharos-agent: " + String.valueOf(unknown.getMessage()).replaceFirst("(?s)(=|', ').*", "'")
                             + (similar.isEmpty() ? "" : "; did you mean " + similar + "?")
                             + "\n--help lists the options.");
         } catch (ParameterException | IllegalArgumentException invalid) {

@@ -39,6 +39,13 @@ final class ClientBuilderTest {
     }
 
     @Test
+    void a_password_in_an_endpoint_is_refused_without_being_repeated() {
+        assertThatThrownBy(() -> Client.connect("https://root:s3cret@a:1"))
+                .hasMessageContaining("@a:1")
+                .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
     void calls_on_a_closed_client_fail_at_once() {
         Client client = Client.connect(Requests.unusedEndpoint());
         client.close();

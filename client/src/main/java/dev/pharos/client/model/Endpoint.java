@@ -30,6 +30,10 @@ public record Endpoint(String text, Scheme scheme, String address) {
      * @throws IllegalArgumentException if the text has another form
      */
     public static Endpoint parse(String text) {
+        if (!text.startsWith("unix") && text.contains("@")) {
+            throw new IllegalArgumentException("no endpoint: ..." + text.substring(text.lastIndexOf('@'))
+                    + " (set the user and the password as options, not in the URL)");
+        }
         Scheme scheme = schemeOf(text);
         String rest = text;
         if (scheme != Scheme.NONE) {

@@ -56,7 +56,8 @@ public record HealthCheck(
 
     /** Checks a URL: status codes from 200 to 299 pass. {@link HttpProbe} has more options. */
     public static HealthCheck http(String url) {
-        return of(url, HttpProbe.get(url));
+        // The name is logged and published, so it must not have a password.
+        return of(url.replaceFirst("//[^/]*@", "//"), HttpProbe.get(url));
     }
 
     /** Checks whether a TCP port accepts connections. */

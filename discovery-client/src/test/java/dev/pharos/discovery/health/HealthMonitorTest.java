@@ -244,4 +244,9 @@ final class HealthMonitorTest {
         assertThatThrownBy(() -> check.withInterval(Duration.ZERO)).hasMessageContaining("interval");
         assertThatThrownBy(() -> check.withFall(0)).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void the_name_of_a_check_has_no_password() {
+        assertThat(HealthCheck.http("http://app:s3cret@host:1/health").name()).isEqualTo("http://host:1/health");
+    }
 }

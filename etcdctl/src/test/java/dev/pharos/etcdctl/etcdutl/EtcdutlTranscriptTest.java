@@ -4,14 +4,23 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.etcdctl.etcdutl.EtcdutlTranscript.CommandOutput;
+import dev.pharos.etcdctl.etcdutl.console.ToolContext;
+import dev.pharos.etcdctl.etcdutl.console.ToolLog;
+import dev.pharos.etcdctl.output.ProgressLine;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,5 +105,20 @@ class EtcdutlTranscriptTest {
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         return new EtcdutlRun(
                 Files.readString(out, ISO_8859_1), Files.readString(err, ISO_8859_1), process.exitValue());
+    }
+
+    @Test
+    void json_comes_without_progress_however_long_it_takes() {
+        StringBuilder terminal = new StringBuilder();
+        AtomicLong nanos = new AtomicLong();
+        PrintStream ignored = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+        ProgressLine progress = ProgressLine.on(terminal::append, () -> nanos.addAndGet(2_000_000_000L));
+        ToolContext context = new ToolContext(ignored, ignored, new ToolLog(ignored, Clock.systemUTC()), progress);
+        String file = folder.resolve("sample.db").toString();
+
+        EtcdutlMain.run(context, "snapshot", "status", file, "-w", "json");
+        assertThat(terminal).isEmpty();
+        EtcdutlMain.run(context, "snapshot", "status", file);
+        assertThat(terminal).contains("reading");
     }
 }

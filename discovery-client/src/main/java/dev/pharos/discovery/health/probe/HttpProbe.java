@@ -90,7 +90,8 @@ public record HttpProbe(
             }
         } catch (ConnectException unreachable) {
             // The exception has no message.
-            return ProbeResult.failing("no connection to " + request.uri().getAuthority());
+            return ProbeResult.failing(
+                    "no connection to " + request.uri().getAuthority().replaceFirst(".*@", ""));
         }
     }
 
