@@ -240,4 +240,14 @@ class AutoJoinTest {
             }
         }
     }
+
+    @Test
+    void a_member_that_is_told_to_use_tls_calls_no_http_url() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("first"))) {
+            LocalServer second = cluster.newMember(home.resolve("second"), "--discovery-insecure-transport=false");
+
+            assertThatThrownBy(startJoining(second, cluster.member(0), "existing")::get)
+                    .hasMessageContaining(cluster.clientUrl() + " has no TLS");
+        }
+    }
 }

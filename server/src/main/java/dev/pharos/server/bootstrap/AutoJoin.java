@@ -231,6 +231,12 @@ public final class AutoJoin {
             report("no other member serves clients yet");
             return Optional.empty();
         }
+        if (options.bootstrap().discovery().credentials().requiresTls()
+                && endpoints.stream().anyMatch(url -> url.startsWith("https:"))) {
+            // The connection would refuse the others.
+            endpoints =
+                    endpoints.stream().filter(url -> url.startsWith("https:")).toList();
+        }
         String endpoint = endpoints.get(Math.floorMod(attempts++, endpoints.size()));
         try (EndpointConnection voter =
                 new EndpointConnection(endpoint, options.bootstrap().discovery())) {

@@ -34,5 +34,14 @@ public record ClusterDiscoveryOptions(
             Optional<String> keyFile,
             Optional<String> caFile,
             String user,
-            String password) {}
+            String password) {
+        /** Whether any flag asks for TLS. */
+        public boolean requiresTls() {
+            return !insecureTransport
+                    || insecureSkipTlsVerify
+                    || certFile.isPresent()
+                    || keyFile.isPresent()
+                    || caFile.isPresent();
+        }
+    }
 }

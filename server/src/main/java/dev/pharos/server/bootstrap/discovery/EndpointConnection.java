@@ -67,10 +67,12 @@ public final class EndpointConnection implements AutoCloseable {
                 .keepAliveTime(options.timeouts().keepaliveTime().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(options.timeouts().keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS);
         Credentials given = options.credentials();
-        boolean prefersTls = !given.insecureTransport()
-                || given.caFile().isPresent()
-                || given.certFile().isPresent();
-        boolean usesTls = endpoint.startsWith("https://") || (prefersTls && !endpoint.startsWith("http://"));
+        if (given.requiresTls() && endpoint.startsWith("http://")) {
+            throw new ClusterDiscoveryException(
+                    endpoint + " has no TLS, but the --discovery flags ask for it; give that"
+                            + " member an https client URL, or remove the flags for TLS");
+        }
+        boolean usesTls = given.requiresTls() || endpoint.startsWith("https://");
         return (usesTls ? builder.sslContext(sslContext(given)) : builder.usePlaintext()).build();
     }
 
