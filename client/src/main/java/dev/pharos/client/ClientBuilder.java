@@ -205,6 +205,13 @@ public final class ClientBuilder {
      *     but no endpoint uses TLS
      */
     public Client build() {
+        if (tls.isPresent()
+                && credentials.isPresent()
+                && endpoints.stream().anyMatch(endpoint -> endpoint.scheme() == Endpoint.Scheme.HTTP)) {
+            throw new IllegalArgumentException(
+                    "TLS options are set, but the credentials would be sent without TLS to one of " + endpoints
+                            + "; change http:// to https://, or remove the TLS options");
+        }
         ConnectionOptions options = new ConnectionOptions(
                 endpoints,
                 tls,

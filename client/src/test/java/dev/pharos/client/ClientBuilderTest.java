@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
+import dev.pharos.client.channel.Credentials;
 import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +45,19 @@ final class ClientBuilderTest {
         assertThatThrownBy(() -> Client.connect("https://root:s3cret@a:1"))
                 .hasMessageContaining("@a:1")
                 .hasMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void credentials_are_not_sent_without_tls_if_tls_was_asked_for() {
+        ClientBuilder builder = Client.builder().credentials(new Credentials.UserPassword("root", "s3cret"));
+        try (Client client = builder.endpoints(List.of("https://a:1")).build()) {
+            isRefused(() -> client.forEndpoint(Endpoint.parse("http://b:1")), "http://b:1 has no TLS");
+        }
+        isRefused(
+                () -> builder.tls(TlsOptions.defaults())
+                        .endpoints(List.of("https://a:1", "http://b:1"))
+                        .build(),
+                "without TLS");
     }
 
     @Test

@@ -113,8 +113,19 @@ public final class ClusterChannel implements AutoCloseable {
         }
     }
 
-    /** Returns a channel to a single endpoint. It is closed together with this one, if not earlier. */
+    /**
+     * Returns a channel to a single endpoint. It is closed together with this one, if not earlier.
+     *
+     * @throws IllegalArgumentException if it would send credentials without TLS, although this channel never does
+     */
     public ClusterChannel forEndpoint(Endpoint endpoint) {
+        if (options.credentials().isPresent()
+                && !connectionFactory.usesTls(endpoint)
+                && endpoint.path().isEmpty()
+                && options.endpoints().stream().allMatch(connectionFactory::usesTls)) {
+            throw new IllegalArgumentException(
+                    endpoint + " has no TLS, so the credentials aren't sent there; name the https endpoints instead");
+        }
         ClusterChannel child =
                 new ClusterChannel(options.withEndpoint(endpoint), eventLoops, connectionFactory, Optional.of(this));
         children.add(child);

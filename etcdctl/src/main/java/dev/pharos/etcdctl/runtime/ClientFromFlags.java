@@ -41,11 +41,15 @@ final class ClientFromFlags {
         }
         Optional<TlsOptions> tls = tls();
         try {
-            credentials().ifPresent(builder::credentials);
+            Optional<Credentials> credentials = credentials();
+            credentials.ifPresent(builder::credentials);
             builder.endpoints(endpoints);
             // etcdctl checks TLS files even if all endpoints are plaintext.
             boolean usesTls = !endpoints.stream().map(Endpoint::parse).allMatch(Endpoint::isPlaintext);
-            tls.ifPresent(usesTls ? builder::tls : TlsOptions::validate);
+            // The builder refuses to send a password over http if TLS was asked for.
+            boolean exposesPassword =
+                    credentials.isPresent() && endpoints.stream().anyMatch(url -> url.startsWith("http:"));
+            tls.ifPresent(usesTls || exposesPassword ? builder::tls : TlsOptions::validate);
             return builder.build();
         } catch (IllegalArgumentException unusable) {
             throw ExitException.badArguments(String.valueOf(unusable.getMessage()));

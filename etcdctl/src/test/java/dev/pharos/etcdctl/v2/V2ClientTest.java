@@ -10,17 +10,21 @@ import dev.pharos.etcdctl.v2.client.V2Client;
 import dev.pharos.etcdctl.v2.client.V2NodeReader;
 import dev.pharos.etcdctl.v2.client.V2Request;
 import dev.pharos.etcdctl.v2.client.V2Watch;
+import dev.pharos.server.tls.CertificateAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -123,6 +127,19 @@ final class V2ClientTest {
         String notFound = "HTTP/1.1 404 Not Found\r\n\r\n404 page not found\n";
         try (ScriptedServer server = new ScriptedServer(notFound, notFound)) {
             assertThat(run("--endpoints " + server.url() + " ls").err()).endsWith("start it with --enable-v2\n");
+        }
+    }
+
+    @Test
+    void a_password_is_not_sent_without_tls_if_tls_was_asked_for(@TempDir Path folder) throws Exception {
+        Path authority = folder.resolve("ca.pem");
+        CertificateAuthority.write(
+                CertificateAuthority.create("test", Duration.ofDays(1)).identity(), authority, folder.resolve("key"));
+        try (ScriptedServer server = new ScriptedServer(EVENT)) {
+            ProgramResult result =
+                    run("--no-sync -u root:s3cret --ca-file " + authority + " --endpoints " + server.url() + " get /a");
+            assertThat(result.err()).contains("the password isn't sent");
+            assertThat(server.requests).isEmpty();
         }
     }
 }

@@ -34,6 +34,7 @@ public final class V2Client implements AutoCloseable {
 
     private final V2ClientOptions options;
     private final String authorization;
+    private final boolean requiresTls;
     private Consumer<String> requestLog = line -> {};
     private List<URI> endpoints;
     private int current;
@@ -53,6 +54,8 @@ public final class V2Client implements AutoCloseable {
         this.authorization = options.credentials().isEmpty()
                 ? ""
                 : "Basic " + Base64.getEncoder().encodeToString(ByteText.bytes(options.credentials()));
+        this.requiresTls =
+                !authorization.isEmpty() && (hasTlsFiles || endpoints.stream().allMatch(V2Connection::isSecure));
         if (hasTlsFiles) {
             tls = V2Tls.socketFactory(options.tls());
         }
@@ -61,6 +64,7 @@ public final class V2Client implements AutoCloseable {
     private V2Client(V2Client original) {
         this.options = original.options;
         this.authorization = original.authorization;
+        this.requiresTls = original.requiresTls;
         this.endpoints = original.endpoints;
         this.current = original.current;
         this.tls = original.tls;
@@ -261,6 +265,9 @@ public final class V2Client implements AutoCloseable {
     private V2Connection connect(URI endpoint, long deadline) throws IOException {
         if (connection != null && connection.isReusableFor(endpoint)) {
             return connection;
+        }
+        if (requiresTls && !V2Connection.isSecure(endpoint)) {
+            throw new DialException(endpoint, new IOException("the password isn't sent without TLS; use https://"));
         }
         close();
         V2Connection opened = new V2Connection(endpoint);
