@@ -211,12 +211,24 @@ public final class KvServer implements AutoCloseable {
         restoreCheck.awaitRestoredPeer();
         network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient);
-        logins = authenticator::onApplied;
+        followAuthentication();
         startLeaderTasks(apis.services(), membership, peerHashes);
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
         startPromotion(sources);
+    }
+
+    private void followAuthentication() {
+        logins = (request, result) -> {
+            authenticator.onApplied(request, result);
+            if (request.hasAuthEnable() && !result.isRejected()) {
+                tls.warnOfOpenPeerPort();
+            }
+        };
+        if (member.auth().isEnabled()) {
+            tls.warnOfOpenPeerPort();
+        }
     }
 
     private void startPromotion(BootstrapSources sources) {

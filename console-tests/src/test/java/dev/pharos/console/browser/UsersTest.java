@@ -108,7 +108,7 @@ class UsersTest {
         browser.confirm("Apply");
         browser.awaitText("draining set by an operator");
         browser.click("Overview");
-        browser.awaitText("The cluster is healthy", "Keys 6");
+        browser.awaitText("needs no certificate", "Keys 6");
         browser.click("Locks and elections");
         browser.awaitText("Nobody holds a lock");
         browser.click("Leases");

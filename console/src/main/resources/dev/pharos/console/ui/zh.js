@@ -257,6 +257,9 @@ export default {
   'A certificate of {member} expires in {days} days ({use})': '{member} 的证书将在 {days} 天后过期（{use}）',
   'Replace its file. The member loads it without a restart.': '请替换证书文件。成员无需重启即可加载。',
   'A certificate of {member} has expired ({use})': '{member} 的证书已过期（{use}）',
+  'The peer port of {member} needs no certificate': '{member} 的对等端口不要求证书',
+  'Whatever reaches it can bypass all users. Use https peer URLs and --peer-trusted-ca-file.':
+    '任何能访问该端口的程序都可以绕过用户认证。请使用 https 对等 URL 和 --peer-trusted-ca-file。',
   'No instance of {service} takes calls': '{service} 没有可接受调用的实例',
   'All its instances fail their health checks, or are out of service.': '它的所有实例都未通过健康检查，或已停止服务。',
   'Show the instances': '查看实例',

@@ -118,6 +118,22 @@ public final class MemberTls implements AutoCloseable {
         return certificates;
     }
 
+    /** Whether a caller needs no certificate for one of the peer ports. */
+    public boolean hasOpenPeerPort() {
+        boolean hasAuthority = options.security().peer().caFile().isPresent();
+        return options.member().urls().listenPeer().stream()
+                .anyMatch(url -> !url.isUnix() && !(url.isSecure() && hasAuthority));
+    }
+
+    /** Warns if the peer port is a way around authentication. Call it when that is found to be enabled. */
+    public void warnOfOpenPeerPort() {
+        if (hasOpenPeerPort()) {
+            log.warn("authentication is enabled, but the peer port needs no certificate: whatever reaches it controls"
+                            + " the cluster; use https peer URLs and --peer-trusted-ca-file")
+                    .write();
+        }
+    }
+
     public TlsContext clients() {
         return clients;
     }

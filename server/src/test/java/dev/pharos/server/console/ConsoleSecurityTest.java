@@ -230,6 +230,11 @@ class ConsoleSecurityTest {
     }
 
     @Test
+    void the_overview_warns_of_a_peer_port_that_needs_no_certificate() {
+        Await.until("the overview warns", () -> root.page("overview").toString().contains("peer-port-open"));
+    }
+
+    @Test
     void logins_reads_and_changes_are_audited() throws IOException {
         ConsoleClient session = session("classified");
         session.page("keys?key=open/key");

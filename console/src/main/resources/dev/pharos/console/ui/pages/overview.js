@@ -54,6 +54,10 @@ const PROBLEMS = {
     title: t('A certificate of {member} has expired ({use})', details),
     step: t('Replace its file. The member loads it without a restart.'),
   }),
+  'peer-port-open': details => ({
+    title: t('The peer port of {member} needs no certificate', details),
+    step: t('Whatever reaches it can bypass all users. Use https peer URLs and --peer-trusted-ca-file.'),
+  }),
   'service-unavailable': details => ({
     title: t('No instance of {service} takes calls', details),
     step: t('All its instances fail their health checks, or are out of service.'),

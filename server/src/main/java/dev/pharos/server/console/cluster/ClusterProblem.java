@@ -89,6 +89,9 @@ public record ClusterProblem(String code, boolean isCritical, Map<String, Object
             problems.add(new ClusterProblem(
                     "disk-nearly-full", false, Map.of("member", name, "megabytes", storage.diskFree() >> 20)));
         }
+        if (report.hasOpenPeerPort()) {
+            problems.add(new ClusterProblem("peer-port-open", false, Map.of("member", name)));
+        }
         for (MemberReport.Certificate certificate : report.certificates()) {
             Duration left = Duration.ofMillis(certificate.expiresMillis() - report.timeMillis());
             if (left.compareTo(CERTIFICATE_WARNING) < 0) {

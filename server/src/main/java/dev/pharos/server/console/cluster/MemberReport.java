@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param timeMillis the member's clock when it made the report
  * @param traffic oldest first
+ * @param hasOpenPeerPort whether authentication is enabled, but peers need no certificate
  */
 public record MemberReport(
         String version,
@@ -18,7 +19,8 @@ public record MemberReport(
         long appliedIndex,
         Storage storage,
         List<Certificate> certificates,
-        List<TrafficSample> traffic) {
+        List<TrafficSample> traffic,
+        boolean hasOpenPeerPort) {
     /** The size of the store, and the space on the disk with the data directory, in bytes; 0 if unknown. */
     public record Storage(long size, long sizeInUse, long quota, long diskFree, long diskTotal) {}
 

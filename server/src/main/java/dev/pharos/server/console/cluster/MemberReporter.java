@@ -96,7 +96,8 @@ public final class MemberReporter implements RequestHandler {
                 raft.applied(),
                 storage,
                 certificates,
-                samples);
+                samples,
+                member.auth().isEnabled() && tls.hasOpenPeerPort());
     }
 
     @Override

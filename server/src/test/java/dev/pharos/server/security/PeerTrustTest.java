@@ -1,0 +1,42 @@
+package dev.pharos.server.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.server.Await;
+import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.chaos.ServerSettings;
+import dev.pharos.server.chaos.TestServerProcess;
+import dev.pharos.server.embedded.LocalCluster;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a member's log says about the trust between members. */
+@Timeout(180)
+class PeerTrustTest {
+    private static final String OPEN_PORT = "the peer port needs no certificate";
+
+    @TempDir
+    private Path folder;
+
+    private static void awaitWarning(TestServerProcess server, String... texts) {
+        Await.until("the log has " + texts[0], () -> server.tail().stream()
+                .anyMatch(line -> line.contains("\"warn\"") && Stream.of(texts).allMatch(line::contains)));
+    }
+
+    @Test
+    void a_member_with_users_warns_of_a_peer_port_that_needs_no_certificate() throws Exception {
+        ServerSettings settings = ServerSettings.in(folder).withFlags("--bcrypt-cost=4");
+        try (TestServerProcess server = TestServerProcess.start(settings);
+                Connection connection = Connection.to("127.0.0.1:" + settings.ports().client())) {
+            assertThat(server.tail()).noneMatch(line -> line.contains(OPEN_PORT));
+            UserClient.anonymous(connection).enableAuth();
+            awaitWarning(server, OPEN_PORT);
+        }
+        try (TestServerProcess restarted = TestServerProcess.start(settings)) {
+            awaitWarning(restarted, OPEN_PORT);
+        }
+    }
+}
