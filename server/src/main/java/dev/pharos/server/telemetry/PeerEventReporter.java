@@ -1,10 +1,12 @@
 package dev.pharos.server.telemetry;
 
+import dev.pharos.server.logging.LogThrottle;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.NetworkMetrics;
 import dev.pharos.server.metrics.NetworkMetrics.SnapshotTransfers;
 import dev.pharos.server.peer.codec.StreamType;
 import dev.pharos.server.peer.connection.PeerListener;
+import dev.pharos.server.peer.connection.PeerUrl;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +27,7 @@ public final class PeerEventReporter implements PeerListener {
     private final ServerLog log;
     private final Runnable onRemoved;
     private final Map<Long, NetworkMetrics.Peer> peers = new ConcurrentHashMap<>();
+    private final Map<Long, LogThrottle> handshakeLogs = new ConcurrentHashMap<>();
 
     /** @param onRemoved called, possibly many times, when a peer says that this member was removed */
     public PeerEventReporter(long self, NetworkMetrics metrics, ServerLog log, Runnable onRemoved) {
@@ -82,6 +85,22 @@ public final class PeerEventReporter implements PeerListener {
                 .write();
         if (status == GONE) {
             onRemoved.run();
+        }
+    }
+
+    @Override
+    public void handshakeFailed(long member, PeerUrl url, String reason) {
+        if (handshakeLogs.computeIfAbsent(member, first -> new LogThrottle()).eventsToLog() > 0) {
+            String message = reason.contains("Received fatal alert")
+                    ? "a peer refuses this member in TLS; its log says why. Check this member's --peer-cert-file"
+                            + " against the peer's --peer-trusted-ca-file and --peer-cert-allowed flags"
+                    : "TLS with a peer failed; check that it serves https at this URL, with a certificate for"
+                            + " that host from a CA in this member's --peer-trusted-ca-file";
+            log.warn(message)
+                    .with("remote-peer-id", Long.toHexString(member))
+                    .with("remote-peer-url", url.toString())
+                    .with("error", reason)
+                    .write();
         }
     }
 

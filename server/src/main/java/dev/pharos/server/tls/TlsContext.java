@@ -175,8 +175,7 @@ public final class TlsContext implements AutoCloseable {
         onRejected.run();
         long count = rejectionLog.eventsToLog();
         if (count > 0) {
-            log.warn("rejected connection")
-                    .with("from", name)
+            log.warn("rejected connection on " + (name.equals("peers") ? "peer" : "client") + " endpoint")
                     .with("remote-addr", String.valueOf(channel.remoteAddress()))
                     .with("error", reason)
                     .with("connections", count)

@@ -21,6 +21,9 @@ public interface PeerListener {
     /** The member rejected a request. Status 410 or 403 means that this member was removed from the cluster. */
     default void rejected(long member, int status, String text) {}
 
+    /** One side has refused the other in TLS. Called for each attempt to connect. */
+    default void handshakeFailed(long member, PeerUrl url, String reason) {}
+
     /** A peer URL can't be used and is ignored. */
     default void invalidPeerUrl(long member, String reason) {}
 

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.charset.StandardCharsets;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** One connection of a {@link PeerStreamReader}. Owned by its event loop. */
@@ -112,6 +113,8 @@ final class PeerStreamConnection extends SimpleChannelInboundHandler<HttpObject>
         error = PeerResponse.reasonOf(cause);
         if (cause instanceof MalformedRecordException) {
             stream.context().listener().receiveFailed(Long.toHexString(stream.member()), error);
+        } else if (status == 0 && cause.getCause() instanceof SSLException refusal) {
+            stream.context().listener().handshakeFailed(stream.member(), url, PeerResponse.reasonOf(refusal));
         }
         ctx.close();
     }
