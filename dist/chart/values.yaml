@@ -62,11 +62,18 @@ tls:
   # The names of secrets with a certificate, its key and the CA. docs/kubernetes.md lists the names that they need.
   clientSecret: ""
   peerSecret: ""
+  # Allows an installation without peerSecret. Whatever reaches port 2380 then controls the cluster, even with users.
+  insecurePeers: false
   # Whether clients must present a certificate.
   clientCertAuth: false
   certFilename: tls.crt
   keyFilename: tls.key
   caFilename: ca.crt
+
+networkPolicy:
+  # Admits only the members to port 2380, and anything to the ports for clients and metrics. Policies add up, so turn
+  # this one off if you have a stricter one.
+  enabled: true
 
 snapshots:
   enabled: false

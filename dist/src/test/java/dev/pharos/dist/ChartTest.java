@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs what the chart renders, in the order in which Helm and Kubernetes would. */
 @Timeout(600)
 class ChartTest {
+    private static final String PEER_TLS = "--set=tls.peerSecret=tls";
     private static final String SECURE =
             "--set=auth.existingSecret=root,tls.clientSecret=tls,tls.peerSecret=tls,tls.clientCertAuth=true,"
                     + "snapshots.enabled=true,snapshots.keep=1";
@@ -34,23 +35,32 @@ class ChartTest {
 
     @Test
     void the_chart_is_valid_and_has_the_version_of_the_build() throws IOException, InterruptedException {
-        Packages.run("helm", "lint", "--strict", "chart");
-        Packages.run("helm", "lint", "--strict", "chart", "--values=chart/values-bitnami.yaml");
-        assertThat(Packages.run("helm", "template", "chart", "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
+        Packages.run("helm", "lint", "--strict", "chart", PEER_TLS);
+        Packages.run("helm", "lint", "--strict", "chart", PEER_TLS, "--values=chart/values-bitnami.yaml");
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
                 .contains("image: \"pharos:" + Packages.VERSION + "\"", "\"8000000000\"", "kind: PodDisruptionBudget");
-        assertThat(Packages.run("helm", "template", "chart", "--no-hooks"))
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--no-hooks"))
                 .as("what stays after the installation")
                 .doesNotContain("STATE: new");
-        assertThat(Packages.run("helm", "template", "chart", "--set=clusterState=new"))
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=clusterState=new"))
                 .as("for tools that keep only one hook of each name")
                 .containsOnlyOnce("STATE: new")
                 .containsOnlyOnce("hook: pre-install")
                 .doesNotContain("post-install");
-        assertThat(Packages.run("helm", "template", "chart", "--set=clusterState=new", "--is-upgrade"))
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=clusterState=new", "--is-upgrade"))
                 .doesNotContain("STATE: new");
         assertThatThrownBy(() -> Packages.run(
-                        "helm", "template", "chart", "--set=clusterState=existing,restore.claim=a,restore.file=b"))
+                        "helm", "template", "chart", PEER_TLS, "--set=clusterState=existing,restore.claim=a,restore.file=b"))
                 .hasMessageContaining("the snapshot would be ignored");
+    }
+
+    @Test
+    void the_peer_port_is_protected_unless_the_values_say_otherwise() throws IOException, InterruptedException {
+        assertThatThrownBy(() -> Packages.run("helm", "template", "chart")).hasMessageContaining("set tls.peerSecret");
+        assertThat(Packages.run("helm", "template", "chart", "--set=tls.insecurePeers=true"))
+                .containsSubsequence("kind: NetworkPolicy", "[{port: 2380}]", "from:", "podSelector:");
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=networkPolicy.enabled=false"))
+                .doesNotContain("kind: NetworkPolicy");
     }
 
     private static String secureEtcdctl(PodRunner pods, int pod, String command)
@@ -166,7 +176,7 @@ class ChartTest {
             pods.etcdctl(first, "user", "add", "root:" + PodRunner.PASSWORD);
             pods.etcdctl(first, "auth", "enable");
             String root = "--user=root:" + PodRunner.PASSWORD;
-            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml", "--set=auth.existingSecret=root");
+            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml", "--set=auth.existingSecret=root,tls.insecurePeers=true");
 
             for (int pod = 2; pod >= 0; pod--) {
                 pods.kill(pod);
