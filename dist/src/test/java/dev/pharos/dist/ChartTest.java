@@ -37,7 +37,8 @@ class ChartTest {
     void the_chart_is_valid_and_has_the_version_of_the_build() throws IOException, InterruptedException {
         Packages.run("helm", "lint", "--strict", "chart", PEER_TLS);
         Packages.run("helm", "lint", "--strict", "chart", PEER_TLS, "--values=chart/values-bitnami.yaml");
-        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
+        assertThat(Packages.run(
+                        "helm", "template", "chart", PEER_TLS, "--set-json=env.PHAROS_QUOTA_BACKEND_BYTES=8000000000"))
                 .contains("image: \"pharos:" + Packages.VERSION + "\"", "\"8000000000\"", "kind: PodDisruptionBudget");
         assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--no-hooks"))
                 .as("what stays after the installation")
@@ -50,7 +51,11 @@ class ChartTest {
         assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=clusterState=new", "--is-upgrade"))
                 .doesNotContain("STATE: new");
         assertThatThrownBy(() -> Packages.run(
-                        "helm", "template", "chart", PEER_TLS, "--set=clusterState=existing,restore.claim=a,restore.file=b"))
+                        "helm",
+                        "template",
+                        "chart",
+                        PEER_TLS,
+                        "--set=clusterState=existing,restore.claim=a,restore.file=b"))
                 .hasMessageContaining("the snapshot would be ignored");
     }
 
@@ -61,6 +66,11 @@ class ChartTest {
                 .containsSubsequence("kind: NetworkPolicy", "[{port: 2380}]", "from:", "podSelector:");
         assertThat(Packages.run("helm", "template", "chart", PEER_TLS, "--set=networkPolicy.enabled=false"))
                 .doesNotContain("kind: NetworkPolicy");
+    }
+
+    @Test
+    void no_job_passes_the_password_as_an_argument() throws IOException, InterruptedException {
+        assertThat(Packages.run("helm", "template", "chart", SECURE)).doesNotContain("password=");
     }
 
     private static String secureEtcdctl(PodRunner pods, int pod, String command)
@@ -176,7 +186,10 @@ class ChartTest {
             pods.etcdctl(first, "user", "add", "root:" + PodRunner.PASSWORD);
             pods.etcdctl(first, "auth", "enable");
             String root = "--user=root:" + PodRunner.PASSWORD;
-            pods.render("--is-upgrade", "--values=chart/values-bitnami.yaml", "--set=auth.existingSecret=root,tls.insecurePeers=true");
+            pods.render(
+                    "--is-upgrade",
+                    "--values=chart/values-bitnami.yaml",
+                    "--set=auth.existingSecret=root,tls.insecurePeers=true");
 
             for (int pod = 2; pod >= 0; pod--) {
                 pods.kill(pod);
