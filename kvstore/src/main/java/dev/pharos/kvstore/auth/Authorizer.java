@@ -27,6 +27,7 @@ public final class Authorizer {
     private final Caller caller;
     private final Set<Long> writableLeases = new HashSet<>();
     private @Nullable AuthInfo info;
+    private boolean hasUsedGrant;
 
     /** Creates an authorizer. It identifies the caller only if a check needs that. */
     public Authorizer(AuthState state, LeaseStore leases, Caller caller) {
@@ -45,6 +46,11 @@ public final class Authorizer {
     /** Returns the caller's name; empty if no check has identified it. */
     public String user() {
         return info == null ? "" : info.user();
+    }
+
+    /** Whether a check has passed because of a permission or the role root, or authentication is disabled. */
+    public boolean hasUsedGrant() {
+        return hasUsedGrant || !state.isEnabled();
     }
 
     /** Rejects an invalid token, but not a missing one. */
@@ -97,6 +103,7 @@ public final class Authorizer {
         if (state.isEnabled() && !permissions().allows(access, range)) {
             throw denied(permissions().explain(access, range.toShortString()));
         }
+        hasUsedGrant = true;
     }
 
     public void checkRange(RangeRequest request) {
@@ -169,10 +176,13 @@ public final class Authorizer {
         if (!keys.stream().allMatch(key -> granted.allows(access, KeyRange.single(key)))) {
             throw denied(granted.explain(access, "a key that is attached to the lease"));
         }
+        hasUsedGrant = true;
     }
 
     private boolean isRoot() {
-        return !state.isEnabled() || permissions().isRoot();
+        boolean isRoot = !state.isEnabled() || permissions().isRoot();
+        hasUsedGrant |= isRoot;
+        return isRoot;
     }
 
     private UserPermissions permissions() {

@@ -1,5 +1,6 @@
 package dev.pharos.server.console;
 
+import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -14,6 +15,7 @@ import dev.pharos.server.http.gateway.JsonGateway;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.wire.error.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -187,8 +189,13 @@ final class PageResponder implements AutoCloseable {
             record.put("call", "GET " + target.substring(0, Math.min(target.length(), MAX_AUDITED_CHARS)));
             record.put("result", result);
             record.values().remove("");
-            if (user.isEmpty() && member.auth().isEnabled()) {
-                log.writeAnonymous(record);
+            AuthState auth = member.auth();
+            if (auth.isEnabled()
+                    && (!result.equals("OK")
+                            || auth.permissionsOf(user)
+                                    .readableParts(KeyRange.all())
+                                    .isEmpty())) {
+                log.writeLimited(user, record);
             } else {
                 log.write(record);
             }

@@ -6,10 +6,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
@@ -22,19 +22,35 @@ import java.util.stream.IntStream;
 public final class AuditLog implements AutoCloseable {
     private static final int MAX_QUEUED_LINES = 65_536;
     private static final long MAX_QUEUED_CHARS = 8L << 20;
-    private static final int MAX_ANONYMOUS_PER_SECOND = 20;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** At this rate, a caller needs twelve days to fill the files that are kept by default. */
+    private static final long LIMITED_CHARS_PER_SECOND = 1024;
+
+    private static final long LIMITED_BURST_CHARS = 128 << 10;
+    private static final int MAX_LIMITED_USERS = 10_000;
 
     private final LogLineQueue queue = new LogLineQueue(MAX_QUEUED_LINES, MAX_QUEUED_CHARS);
     private final LogThrottle lossLog = new LogThrottle();
     private final LongConsumer onLost;
     private final ServerLog log;
 
-    /** Guarded by {@code this}, like the fields below. */
-    private long secondStartNanos = System.nanoTime();
+    /** By user. Guarded by {@code this}. */
+    private final Map<String, Allowance> allowances = new HashMap<>();
 
-    private int anonymousThisSecond;
-    private long skippedAnonymous;
+    /** A token bucket. */
+    private static final class Allowance {
+        private double chars = LIMITED_BURST_CHARS;
+        private long refilledNanos = System.nanoTime();
+        private long skipped;
+
+        boolean isUsedUp() {
+            long now = System.nanoTime();
+            chars = Math.min(LIMITED_BURST_CHARS, chars + (now - refilledNanos) / 1e9 * LIMITED_CHARS_PER_SECOND);
+            refilledNanos = now;
+            return chars <= 0;
+        }
+    }
 
     /**
      * Opens the file for appending.
@@ -53,31 +69,36 @@ public final class AuditLog implements AutoCloseable {
 
     /** Queues a record, with the current time in front. */
     public void write(Map<String, Object> record) {
-        if (!queue.offer(line(record))) {
-            reportLoss(1, "the disk doesn't keep up");
-        }
+        offer(line(record));
     }
 
     /**
-     * Queues the record of a call without a user, unless there are many: anyone could rotate the history away with
-     * them. The next one that is written says how many were skipped.
+     * Queues the record of a call that takes no rights to make, unless its user has made many: it could rotate the
+     * history away with them. The user's next such record says how many were skipped.
+     *
+     * @param user empty for all callers without one
      */
-    public synchronized void writeAnonymous(Map<String, Object> record) {
-        long now = System.nanoTime();
-        if (now - secondStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
-            secondStartNanos = now;
-            anonymousThisSecond = 0;
-        }
-        if (++anonymousThisSecond > MAX_ANONYMOUS_PER_SECOND) {
-            skippedAnonymous++;
+    public synchronized void writeLimited(String user, Map<String, Object> record) {
+        boolean hasRoom = allowances.size() < MAX_LIMITED_USERS || allowances.containsKey(user);
+        Allowance allowance = allowances.computeIfAbsent(hasRoom ? user : "", first -> new Allowance());
+        if (allowance.isUsedUp()) {
+            allowance.skipped++;
             return;
         }
         Map<String, Object> counted = new LinkedHashMap<>(record);
-        if (skippedAnonymous > 0) {
-            counted.put("skipped-anonymous", skippedAnonymous);
-            skippedAnonymous = 0;
+        if (allowance.skipped > 0) {
+            counted.put("skipped", allowance.skipped);
+            allowance.skipped = 0;
         }
-        write(counted);
+        String line = line(counted);
+        allowance.chars -= line.length();
+        offer(line);
+    }
+
+    private void offer(String line) {
+        if (!queue.offer(line)) {
+            reportLoss(1, "the disk doesn't keep up");
+        }
     }
 
     private static String line(Map<String, Object> record) {

@@ -75,7 +75,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
             return Optional.of(refusal);
         } finally {
             if (audit != null) {
-                audit.onRequest(request, authorizer.user(), isAllowed);
+                audit.onRequest(request, authorizer, isAllowed);
             }
         }
         read = rule.isRead().test(request) ? request : null;

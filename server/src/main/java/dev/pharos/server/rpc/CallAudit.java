@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.logging.AuditLog;
 import dev.pharos.server.rpc.message.EncodedMessage;
@@ -32,6 +33,8 @@ final class CallAudit {
     /** Written keys have no limit, so that a transaction can't hide them behind others. */
     private static final int MAX_KEYS = 256;
 
+    private static final int MAX_ERROR_CHARS = 512;
+
     /** The fields of requests that say which user, role, lease, member or lock is meant. */
     private static final Set<String> RECORDED_FIELDS = Set.of(
             "name",
@@ -55,6 +58,7 @@ final class CallAudit {
     private final Set<String> keys = new LinkedHashSet<>();
     private final boolean needsUser;
     private boolean isAllowed;
+    private boolean hasUsedGrant;
     private int omittedKeys;
     private String user = "";
     private long revision;
@@ -67,11 +71,12 @@ final class CallAudit {
         this.credentials = credentials;
     }
 
-    /** @param identified the user; empty if it isn't known */
-    synchronized void onRequest(Object request, String identified, boolean allowed) {
-        isAllowed = allowed;
-        user = identified.isEmpty() ? user : identified;
+    /** @param authorizer has checked the request */
+    synchronized void onRequest(Object request, Authorizer authorizer, boolean allowed) {
         clearRequest();
+        isAllowed = allowed;
+        hasUsedGrant = allowed && authorizer.hasUsedGrant();
+        user = authorizer.user().isEmpty() ? user : authorizer.user();
         collect((Message) request);
     }
 
@@ -149,10 +154,11 @@ final class CallAudit {
         record.put("details", arguments);
         record.put("revision", revision);
         record.put("result", status.getCode().name());
-        record.put("error", Objects.requireNonNullElse(status.getDescription(), ""));
+        String error = Objects.requireNonNullElse(status.getDescription(), "");
+        record.put("error", error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
         record.values().removeAll(List.of("", 0L, Set.of(), Map.of()));
-        if (needsUser && user.isEmpty()) {
-            log.writeAnonymous(record);
+        if (needsUser && !hasUsedGrant) {
+            log.writeLimited(user, record);
         } else {
             log.write(record);
         }
@@ -163,5 +169,6 @@ final class CallAudit {
         keys.clear();
         arguments.clear();
         omittedKeys = 0;
+        hasUsedGrant = false;
     }
 }

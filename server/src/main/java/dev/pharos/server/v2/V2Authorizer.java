@@ -104,7 +104,7 @@ final class V2Authorizer {
 
     /**
      * The client of one request. Each check uses the users and roles of that moment, so a watch can repeat it. The
-     * checks throw a {@link DeniedException}. Doesn't change after {@link #identify} has completed.
+     * checks throw a {@link DeniedException}. Owned by the request's event loop after {@link #identify}.
      */
     final class Login {
         private final Realm realm;
@@ -116,6 +116,8 @@ final class V2Authorizer {
 
         /** The hash that the password matched; empty for a token or a certificate. */
         private ByteString hash = ByteString.EMPTY;
+
+        private boolean hasUsedGrant;
 
         private Login(Realm realm, boolean changesMembers, ClientCredentials credentials) {
             this.realm = realm;
@@ -162,9 +164,9 @@ final class V2Authorizer {
             return credentials.commonName();
         }
 
-        /** Whether authentication was enabled when the request arrived. */
-        boolean isChecked() {
-            return realm != Realm.NONE;
+        /** Whether the request has needed a permission and had it, or authentication was disabled. */
+        boolean hasUsedGrant() {
+            return hasUsedGrant || realm == Realm.NONE;
         }
 
         /** For what any user may read. It is public unless the authentication of v3 is enabled, as in etcd. */
@@ -176,6 +178,7 @@ final class V2Authorizer {
 
         void requireRoot() {
             check(roles -> denyUnless(roles.contains(V2UserStore.ROOT)), Authorizer::requireRoot);
+            hasUsedGrant = true;
         }
 
         /** @param node finds what is at the path of the request */
@@ -183,6 +186,7 @@ final class V2Authorizer {
             check(
                     roles -> denyUnless(roles.stream().anyMatch(role -> allows(role, request))),
                     authorizer -> requireRanges(authorizer, request, node.get()));
+            hasUsedGrant = true;
         }
 
         private void check(Consumer<List<String>> v2Roles, Consumer<Authorizer> v3) {

@@ -303,8 +303,8 @@ final class V2Call extends BodyAggregator {
             record.put("index", index);
             record.put("result", status < 400 ? "OK" : "HTTP " + status);
             record.values().removeAll(List.of("", 0L));
-            if (user.isEmpty() && (login == null || login.isChecked())) {
-                log.writeAnonymous(record);
+            if (login == null || !login.hasUsedGrant()) {
+                log.writeLimited(user, record);
             } else {
                 log.write(record);
             }

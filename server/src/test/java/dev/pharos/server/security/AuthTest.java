@@ -326,6 +326,27 @@ class AuthTest {
     }
 
     @Test
+    void a_user_cannot_flush_the_audit_log_with_calls_that_take_no_rights() throws Exception {
+        Path file = folder.resolve("audit.log");
+        UserClient app = start(1, "--audit-log=" + file);
+        String forbidden = "key: '" + "\\001".repeat(256) + "'";
+
+        for (int i = 0; i < 600; i++) {
+            app.outcome("Put", forbidden);
+            app.call("Txn", "");
+            app.call("MemberList", "");
+        }
+        app.call("Put", KEY);
+        root.call("RoleAdd", "name: 'last'");
+        Await.until("the skipped calls are counted", () -> {
+            app.call("Status", "");
+            return Files.readString(file).contains("\"skipped\":");
+        });
+
+        assertThat(Files.readString(file)).contains("[\"app/k\"]", "\"last\"").hasSizeLessThan(300_000);
+    }
+
+    @Test
     void a_founder_reaches_its_discovery_cluster_with_tls_and_a_user() throws Exception {
         TestPki pki = new TestPki(folder.resolve("pki"));
         cluster = resources.register(LocalCluster.start(folder.resolve("data"), pki.flags("--bcrypt-cost=4")));
