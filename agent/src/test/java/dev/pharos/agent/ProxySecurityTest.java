@@ -78,6 +78,24 @@ final class ProxySecurityTest {
     }
 
     @Test
+    void a_view_shows_no_value_that_was_written_after_a_revocation() throws Exception {
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                TestProxy proxy = startWithUsers(cluster, direct);
+                RawClient anonymous = RawClient.connect(proxy.endpoint())) {
+            RawClient root = direct.as("root");
+            RawClient localRoot = anonymous.as("root");
+            RawClient alice = anonymous.as("alice");
+            alice.getSerializable("app/secret");
+
+            root.revoke("alice");
+            localRoot.put("app/secret", "2");
+
+            assertThatThrownBy(() -> alice.getSerializable("app/secret")).hasMessageContaining("permission denied");
+        }
+    }
+
+    @Test
     void an_outage_grants_no_permission() throws Exception {
         try (LocalCluster cluster = startCluster();
                 RawClient direct = RawClient.connect(cluster.endpoint());

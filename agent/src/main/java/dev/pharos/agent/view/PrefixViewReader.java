@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A linearizable read asks the cluster for the caller's permission and the current revision, and waits until the
  *       view has that revision.
- *   <li>A serializable read relies on a permission for a second. It waits until the view has every revision that a
- *       local client has been told of, so clients see their own writes.
- *   <li>While no member answers, serializable reads use the last view. The last permission may be old, so it only
- * covers values that were written before it was checked, or just after. </ul>
+ *   <li>A serializable read relies on a permission for a second, for values that were written before the check. It
+ *       waits until the view has every revision that a local client has been told of, so clients see their own writes.
+ *   <li>While no member answers, serializable reads use the last view. The last permission only covers values that
+ *       were written before it was checked; in a cluster without users, also those just after.
+ * </ul>
  */
 public final class PrefixViewReader {
     private static final long PERMISSION_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -188,8 +190,8 @@ public final class PrefixViewReader {
                 read.forward();
             } else {
                 view.awaitRevision(revision, () -> {
-                    if (view.hasReached(revision)) {
-                        answer(read, view);
+                    if (view.hasReached(revision) && isCovered(read, view, revision)) {
+                        answer(read, view.read(read.request()));
                     } else {
                         read.forward();
                     }
@@ -198,8 +200,21 @@ public final class PrefixViewReader {
         });
     }
 
-    /** The probe may wait for a member much longer than a read should. */
+    /** Whether a permission at this revision covers the values. Later ones may have been written after a revocation. */
+    private static boolean isCovered(Read read, PrefixView view, long revision) {
+        return view.header().getRevision() <= revision || !view.hasWriteAfter(keysOf(read), revision);
+    }
+
     private void checkAndRead(Read read, PrefixView view, Probe probe) {
+        checkThen(read, view, probe, revision -> answerWhenCurrent(read, view, probe));
+    }
+
+    /**
+     * The probe may wait for a member much longer than a read should.
+     *
+     * @param onGranted gets the revision of the check
+     */
+    private void checkThen(Read read, PrefixView view, Probe probe, LongConsumer onGranted) {
         Runnable giveUp = () -> {
             suspectOutage(read.caller());
             answerStale(read, view, probe);
@@ -212,7 +227,7 @@ public final class PrefixViewReader {
             if (result.isUnavailable()) {
                 giveUp.run();
             } else if (result.status().isOk() && view.isLive()) {
-                answerWhenCurrent(read, view, probe);
+                onGranted.accept(result.header().getRevision());
             } else {
                 read.forward();
             }
@@ -236,7 +251,7 @@ public final class PrefixViewReader {
         long revision = upstream.newestRevision();
         view.awaitRevision(revision, () -> {
             if (view.hasReached(revision)) {
-                answer(read, view);
+                answerIfCovered(read, view, probe);
             } else if (view.isLive()) {
                 read.forward();
             } else {
@@ -245,23 +260,35 @@ public final class PrefixViewReader {
         });
     }
 
+    private void answerIfCovered(Read read, PrefixView view, Probe probe) {
+        Permission known = permissions.getIfPresent(probe);
+        // Read before another check, so that one is enough even if the keys change all the time.
+        Optional<RangeResponse> response = view.read(read.request());
+        long readAt = view.header().getRevision();
+        if (known != null && known.isGranted() && isCovered(read, view, known.revision())) {
+            answer(read, response);
+        } else {
+            checkThen(read, view, probe, checked -> answer(read, response.filter(values -> readAt <= checked)));
+        }
+    }
+
     private void answerStale(Read read, PrefixView view, Probe probe) {
         Permission known = permissions.getIfPresent(probe);
         boolean isAllowed = known != null
                 && known.isGranted()
                 && known.askedNanos() - view.historyStartNanos() >= 0
-                && (view.changedNanos() - known.askedNanos() < STALE_PERMISSION_NANOS
+                && ((read.caller().equals(Caller.ANONYMOUS)
+                                && view.changedNanos() - known.askedNanos() < STALE_PERMISSION_NANOS)
                         || !view.hasWriteAfter(keysOf(read), known.revision()));
         if (isAllowed && !read.refusesStale()) {
             staleReads++;
-            answer(read, view);
+            answer(read, view.read(read.request()));
         } else {
             read.forward();
         }
     }
 
-    private void answer(Read read, PrefixView view) {
-        Optional<RangeResponse> response = view.read(read.request());
+    private void answer(Read read, Optional<RangeResponse> response) {
         if (response.isPresent()) {
             localReads++;
             upstream.observeRevision(response.get().getHeader().getRevision());
