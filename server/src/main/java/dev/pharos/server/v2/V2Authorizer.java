@@ -73,8 +73,19 @@ final class V2Authorizer {
         return hasV3Users ? Realm.V3 : Realm.NONE;
     }
 
-    /** Checks the credentials of a request. If they are wrong, the login has no permissions. */
+    /**
+     * Checks the credentials of a request. If they are wrong, the login has no permissions. A write isn't checked again
+     * when it is applied, so it waits until this member knows of all revocations before it.
+     */
     CompletableFuture<Login> identify(HttpServerExchange exchange, boolean changesMembers) {
+        CompletableFuture<Login> login = logIn(exchange, changesMembers);
+        boolean isRead = exchange.head().isGet() || exchange.head().method().equals("HEAD");
+        return isRead || realm(changesMembers) == Realm.NONE
+                ? login
+                : login.thenCompose(known -> member.reads().confirm().thenApply(current -> known));
+    }
+
+    private CompletableFuture<Login> logIn(HttpServerExchange exchange, boolean changesMembers) {
         Login login = new Login(realm(changesMembers), changesMembers, authenticator.credentialsOf(exchange));
         String header = login.credentials.token();
         if (login.realm == Realm.NONE || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {

@@ -85,7 +85,7 @@ final class V2Call extends BodyAggregator {
             login = identified.join();
             return;
         }
-        // The body stays in the socket while the password is checked.
+        // The body stays in the socket while the login waits.
         exchange.pauseBody();
         await(identified, result -> {
             login = result;

@@ -149,4 +149,18 @@ class V2SecurityTest {
         client.put("/keys/app/k", "value=v").ok();
         assertThat(client.put("/keys/other", "value=v").errorCode()).isEqualTo(110);
     }
+
+    @Test
+    void a_member_that_may_have_missed_a_revocation_does_not_decide_about_a_write() throws Exception {
+        cluster = resources.register(LocalCluster.start(folder.resolve("data"), 2, "--bcrypt-cost=4"));
+        admin = UserClient.anonymous(resources.register(Connection.to(cluster.endpoint())))
+                .enableAuth();
+        admin.addUser("app", APP);
+        app = V2Client.at(cluster.clientUrl()).as("app", "secret-of-app");
+        assertThat(app.put("/keys/other", "value=1").status()).isEqualTo(401);
+
+        cluster.member(1).stop();
+
+        assertThat(app.put("/keys/other", "value=1").status()).isEqualTo(500);
+    }
 }
