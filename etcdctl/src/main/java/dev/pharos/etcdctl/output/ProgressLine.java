@@ -5,10 +5,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Shows the progress of a long operation on one line of a terminal, which is overwritten and finally erased. Operations
- * that are done within half a second show nothing. Not thread-safe.
+ * that are done within a second show nothing. Not thread-safe.
  */
 public final class ProgressLine {
-    private static final long FIRST_DELAY_NANOS = 500_000_000;
+    private static final long FIRST_DELAY_NANOS = 1_000_000_000;
     private static final long INTERVAL_NANOS = 100_000_000;
     private static final int PERCENT = 100;
     private static final String ERASE_LINE = "\r\u001b[K";

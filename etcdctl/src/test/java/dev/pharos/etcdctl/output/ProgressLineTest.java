@@ -22,7 +22,7 @@ final class ProgressLineTest {
     @Test
     void a_long_operation_is_shown_at_intervals_and_erased_at_the_end() {
         ProgressLine progress = progressLine();
-        advanceTime(500);
+        advanceTime(1000);
         progress.showPercentage("writing", 1, 4);
         advanceTime(50);
         progress.showPercentage("writing", 2, 4);
@@ -36,7 +36,7 @@ final class ProgressLineTest {
     @Test
     void a_quick_operation_is_not_shown() {
         ProgressLine progress = progressLine();
-        advanceTime(499);
+        advanceTime(999);
         progress.show("1 of 4");
         progress.clear();
         assertThat(terminal).isEmpty();

@@ -5,6 +5,7 @@ import dev.pharos.etcdctl.arguments.ParsedArguments;
 import dev.pharos.etcdctl.etcdutl.console.ToolContext;
 import dev.pharos.etcdctl.etcdutl.datadir.SnapshotStatusReader;
 import dev.pharos.etcdctl.etcdutl.output.EtcdutlFormat;
+import dev.pharos.etcdctl.output.ProgressLine;
 import dev.pharos.etcdctl.runtime.ExitException;
 import java.nio.file.Path;
 
@@ -23,6 +24,9 @@ final class SnapshotStatusCommand implements EtcdutlCommand {
         }
         EtcdutlFormat format = EtcdutlFormat.named(arguments.string(EtcdutlCommands.WRITE_OUT));
         Path file = ToolContext.path(arguments.positional().get(0));
-        context.out().print(format.status(SnapshotStatusReader.read(file, context.progress())));
+        // A program may read the other formats through a terminal, as with "docker exec -t".
+        boolean isForPeople = format == EtcdutlFormat.SIMPLE || format == EtcdutlFormat.TABLE;
+        ProgressLine progress = isForPeople ? context.progress() : ProgressLine.disabled();
+        context.out().print(format.status(SnapshotStatusReader.read(file, progress)));
     }
 }
