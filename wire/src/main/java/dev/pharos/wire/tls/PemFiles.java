@@ -127,7 +127,10 @@ public final class PemFiles {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes));
         } catch (GeneralSecurityException malformed) {
-            throw new IllegalArgumentException("x509: malformed certificate", malformed);
+            throw new IllegalArgumentException(
+                    "x509: malformed certificate (" + malformed.getMessage()
+                            + "); check it with \"openssl x509 -text\", and issue it again as X.509 version 3",
+                    malformed);
         }
     }
 

@@ -99,7 +99,9 @@ final class PemFilesTest {
         assertThatThrownBy(() -> PemFiles.loadCertificates(folder.resolve("none")))
                 .hasMessage("open " + folder.resolve("none") + ": no such file or directory");
         assertThatThrownBy(() -> PemFiles.loadCertificates(folder)).hasMessage("read " + folder + ": is a directory");
-        assertThatThrownBy(() -> PemFiles.loadCertificates(torn)).hasMessage("x509: malformed certificate");
+        assertThatThrownBy(() -> PemFiles.loadCertificates(torn))
+                .hasMessageStartingWith("x509: malformed certificate (")
+                .hasMessageContaining("issue it again");
         assertThatThrownBy(() -> PemFiles.loadIdentity(own.file(), empty))
                 .hasMessage("tls: failed to find any PEM data in key input");
         assertThatThrownBy(() -> PemFiles.loadIdentity(own.file(), odd)).hasMessage("tls: failed to parse private key");
