@@ -73,8 +73,19 @@ final class V2Authorizer {
         return hasV3Users ? Realm.V3 : Realm.NONE;
     }
 
-    /** Checks the credentials of a request. If they are wrong, the login has no permissions. */
+    /**
+     * Checks the credentials of a request. If they are wrong, the login has no permissions. A write isn't checked again
+     * when it is applied, so it waits until this member knows of all revocations before it.
+     */
     CompletableFuture<Login> identify(HttpServerExchange exchange, boolean changesMembers) {
+        CompletableFuture<Login> login = logIn(exchange, changesMembers);
+        boolean isRead = exchange.head().isGet() || exchange.head().method().equals("HEAD");
+        return isRead || realm(changesMembers) == Realm.NONE
+                ? login
+                : login.thenCompose(known -> member.reads().confirm().thenApply(current -> known));
+    }
+
+    private CompletableFuture<Login> logIn(HttpServerExchange exchange, boolean changesMembers) {
         Login login = new Login(realm(changesMembers), changesMembers, authenticator.credentialsOf(exchange));
         String header = login.credentials.token();
         if (login.realm == Realm.NONE || !header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
@@ -104,7 +115,7 @@ final class V2Authorizer {
 
     /**
      * The client of one request. Each check uses the users and roles of that moment, so a watch can repeat it. The
-     * checks throw a {@link DeniedException}. Doesn't change after {@link #identify} has completed.
+     * checks throw a {@link DeniedException}. Owned by the request's event loop after {@link #identify}.
      */
     final class Login {
         private final Realm realm;
@@ -116,6 +127,8 @@ final class V2Authorizer {
 
         /** The hash that the password matched; empty for a token or a certificate. */
         private ByteString hash = ByteString.EMPTY;
+
+        private boolean hasUsedGrant;
 
         private Login(Realm realm, boolean changesMembers, ClientCredentials credentials) {
             this.realm = realm;
@@ -162,9 +175,9 @@ final class V2Authorizer {
             return credentials.commonName();
         }
 
-        /** Whether authentication was enabled when the request arrived. */
-        boolean isChecked() {
-            return realm != Realm.NONE;
+        /** Whether the request has needed a permission and had it, or authentication was disabled. */
+        boolean hasUsedGrant() {
+            return hasUsedGrant || realm == Realm.NONE;
         }
 
         /** For what any user may read. It is public unless the authentication of v3 is enabled, as in etcd. */
@@ -176,6 +189,7 @@ final class V2Authorizer {
 
         void requireRoot() {
             check(roles -> denyUnless(roles.contains(V2UserStore.ROOT)), Authorizer::requireRoot);
+            hasUsedGrant = true;
         }
 
         /** @param node finds what is at the path of the request */
@@ -183,6 +197,7 @@ final class V2Authorizer {
             check(
                     roles -> denyUnless(roles.stream().anyMatch(role -> allows(role, request))),
                     authorizer -> requireRanges(authorizer, request, node.get()));
+            hasUsedGrant = true;
         }
 
         private void check(Consumer<List<String>> v2Roles, Consumer<Authorizer> v3) {

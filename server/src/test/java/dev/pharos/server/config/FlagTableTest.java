@@ -81,8 +81,10 @@ class FlagTableTest {
                 .filteredOn(name -> !etcdFlags.contains(name))
                 .containsExactlyInAnyOrder(
                         "auto-join",
+                        "discovery-password-file",
                         "port-offset",
                         "enable-console",
+                        "enable-failpoints",
                         "max-connections-per-address",
                         "audit-log",
                         "audit-log-max-size",

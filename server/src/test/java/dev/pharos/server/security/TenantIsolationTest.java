@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Floods every method of the service descriptors, as a user and as a stranger: with the largest requests and with very
  * many, compressed and never read. They would take several times the heap. Meanwhile, another user must be served.
+ * {@code -Dpharos.flood.only=.*Put} chooses methods.
  */
 @Tag("long")
 @Timeout(300)
@@ -125,7 +126,7 @@ class TenantIsolationTest {
     }
 
     static Stream<String> methodNames() {
-        return methods().keySet().stream();
+        return methods().keySet().stream().filter(name -> name.matches(System.getProperty("pharos.flood.only", ".*")));
     }
 
     @ParameterizedTest
