@@ -8,7 +8,6 @@ import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
@@ -144,14 +143,13 @@ final class AcquisitionAttempt {
             } else {
                 long fromRevision = response.getHeader().getRevision() + 1;
                 Runnable check = () -> check(enqueued, own);
-                watch(older.get(0).getKey(), fromRevision, check);
-                watch(own.key(), fromRevision, check);
+                watch(LockQueueKeys.rangeOf(older.get(0)), fromRevision, check);
+                watch(LockQueueKeys.rangeOf(current.get(0)), fromRevision, check);
             }
         });
     }
 
-    private void watch(ByteString key, long fromRevision, Runnable check) {
-        KeyRange range = KeyRange.single(Bytes.fromByteString(key));
+    private void watch(KeyRange range, long fromRevision, Runnable check) {
         watches.add(store.watch(range, fromRevision, new DeleteWatcher(checks, check)));
     }
 

@@ -1,12 +1,10 @@
 package dev.pharos.server.coordination;
 
-import com.google.protobuf.ByteString;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;
-import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext;
@@ -81,7 +79,7 @@ public final class LeaderObservation implements AutoCloseable {
         } else {
             KeyValue leader = response.getKvs(0);
             if (send(leader)) {
-                watchLeader(leader.getKey(), header.getRevision() + 1);
+                watchLeader(LockQueueKeys.rangeOf(leader), header.getRevision() + 1);
             }
         }
     }
@@ -95,15 +93,16 @@ public final class LeaderObservation implements AutoCloseable {
             if (event.getType() == Event.EventType.PUT) {
                 closeWatch();
                 if (send(event.getKv())) {
-                    watchLeader(event.getKv().getKey(), event.getKv().getModRevision() + 1);
+                    watchLeader(
+                            LockQueueKeys.rangeOf(event.getKv()), event.getKv().getModRevision() + 1);
                 }
                 return;
             }
         }
     }
 
-    private void watchLeader(ByteString key, long fromRevision) {
-        openWatch(KeyRange.single(Bytes.fromByteString(key)), fromRevision, this::onLeaderEvents);
+    private void watchLeader(KeyRange key, long fromRevision) {
+        openWatch(key, fromRevision, this::onLeaderEvents);
     }
 
     private void onLeaderEvents(List<Event> events) {
@@ -169,7 +168,7 @@ public final class LeaderObservation implements AutoCloseable {
     private boolean send(KeyValue leader) {
         long revision = leader.getModRevision();
         if (!observer.isReady()) {
-            ByteString key = leader.getKey();
+            KeyRange key = LockQueueKeys.rangeOf(leader);
             closeWatch();
             resumeStep = () -> watchLeader(key, revision);
             return false;

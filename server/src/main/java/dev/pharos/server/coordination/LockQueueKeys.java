@@ -6,6 +6,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 
@@ -90,6 +91,11 @@ record LockQueueKeys(ByteString name) {
                     .addSuccess(delete)
                     .build();
         }
+    }
+
+    /** Returns the key of a pair as a copy. The original may share its memory with the value, which isn't charged. */
+    static KeyRange rangeOf(KeyValue pair) {
+        return KeyRange.single(Bytes.wrapUnsafe(pair.getKey().toByteArray()));
     }
 
     private static RangeRequest keyRequest(ByteString key) {

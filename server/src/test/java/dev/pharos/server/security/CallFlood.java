@@ -1,6 +1,6 @@
 package dev.pharos.server.security;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.Message;
 import dev.pharos.server.Await;
@@ -44,14 +44,14 @@ final class CallFlood implements AutoCloseable {
 
     /**
      * Opens calls on a new connection, and returns when the server has seen them or has closed the connection. The last
-     * four bytes of a long request are replaced by the number of the call.
+     * {@code xxxx} in the request is replaced by the number of the call.
      *
      * @param repeats how often each call sends its request
      */
     void open(String method, Message request, int calls, int repeats) throws IOException {
-        byte[] whole = request.toByteArray();
-        int numberBytes = whole.length > 1000 ? 4 : 0;
-        byte[] beginning = gzip(Arrays.copyOf(whole, whole.length - numberBytes));
+        String whole = request.toByteString().toString(ISO_8859_1);
+        int numberAt = whole.lastIndexOf("xxxx");
+        byte[] beginning = gzip(numberAt < 0 ? whole : whole.substring(0, numberAt));
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(source), 0);
         sockets.add(socket);
         CompletableFuture<Void> seen = new CompletableFuture<>();
@@ -63,8 +63,8 @@ final class CallFlood implements AutoCloseable {
         WireBytes frames = new WireBytes().say(WireBytes.PREFACE).frame(WireBytes.SETTINGS, 0, 0, noWindow);
         for (int call = 0; call < calls; call++) {
             WireBytes message = new WireBytes().say(beginning);
-            if (numberBytes > 0) {
-                message.say(gzip("%04d".formatted(sockets.size() * 1000 + call).getBytes(US_ASCII)));
+            if (numberAt >= 0) {
+                message.say(gzip("%04d".formatted(sockets.size() * 1000 + call) + whole.substring(numberAt + 4)));
             }
             addCall(frames, 2 * call + 1, method, message.bytes(), repeats);
         }
@@ -120,10 +120,10 @@ final class CallFlood implements AutoCloseable {
         }
     }
 
-    private static byte[] gzip(byte[] bytes) throws IOException {
+    private static byte[] gzip(String bytes) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
-            out.write(bytes);
+            out.write(bytes.getBytes(ISO_8859_1));
         }
         return compressed.toByteArray();
     }

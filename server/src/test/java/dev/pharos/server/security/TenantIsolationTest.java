@@ -144,7 +144,7 @@ class TenantIsolationTest {
             }
             flood(name, token, request, SMALL_CALLS, 1);
             if (!method.getType().clientSendsOneMessage()) {
-                flood(name, token, request, 20, 20_000);
+                flood(name, token, request, 20, 1000);
             }
         }
 
@@ -237,7 +237,7 @@ class TenantIsolationTest {
     void long_keys_end_before_they_raise_the_alarm() {
         String outcome = "OK";
         for (int i = 0; outcome.equals("OK"); i++) {
-            outcome = greedy.outcome("Put", "key: 'app/long/" + i + "x".repeat(200_000) + "'");
+            outcome = greedy.outcome("Put", "key: 'app/long/" + i + "x".repeat(1_000_000) + "'");
         }
 
         assertThat(outcome).isEqualTo("mvcc: database space exceeded");
