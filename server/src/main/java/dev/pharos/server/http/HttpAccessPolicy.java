@@ -30,9 +30,9 @@ public record HttpAccessPolicy(
             The host "HOST" of this request is not allowed by this server.
 
             To fix this, do one of the following:
-            - call the member by its IP address, or by the name in its --advertise-client-urls;
+            - call the member as NAMES;
             - use TLS, which accepts every host;
-            - add the host to the server's list: --host-whitelist "HOST", with the other names that clients use.
+            - list all names that clients use, without ports: --host-whitelist "LIST".
 
             This protects against DNS rebinding (CVE-2018-5702).
             """;
@@ -65,12 +65,15 @@ public record HttpAccessPolicy(
         return !isOwn(exchange.head().host()) && refuseWithoutTls(exchange);
     }
 
-    private static boolean refuseWithoutTls(HttpServerExchange exchange) {
+    private boolean refuseWithoutTls(HttpServerExchange exchange) {
         if (exchange.tlsSession().isPresent()) {
             return false;
         }
-        exchange.respond(CompleteHttpResponse.error(
-                421, FOREIGN_HOST.replace("HOST", exchange.head().host())));
+        String host = exchange.head().host();
+        boolean hasList = !hosts.isEmpty() && !hosts.contains(ALL);
+        String names = hasList ? "one of the names in its --host-whitelist" : "localhost, by its IP address, or by an advertised name";
+        String text = FOREIGN_HOST.replace("NAMES", names).replace("LIST", "localhost,127.0.0.1," + host);
+        exchange.respond(CompleteHttpResponse.error(421, text.replace("HOST", host)));
         return true;
     }
 

@@ -1,4 +1,6 @@
 package dev.pharos.server.listen;
+import java.util.Objects;
+import java.util.Comparator;
 
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
@@ -60,6 +62,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     private long heldBytes;
     private long reportedBytes;
     private boolean isReportScheduled;
+ private boolean isRefusing;
 
     private InboundMessageLimiter(GrpcHttp2ConnectionHandler grpc, ListenOptions options, Set<String> streamingPaths) {
         super(grpc.decoder().frameListener());
@@ -250,9 +253,9 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         }
     }
 
-    /** The frames of a stream of requests that gRPC holds, because the service isn't ready for them. */
+    /** What gRPC holds of a stream of requests, because the service isn't ready for them. */
     private static final class RequestQueue {
-        int frames;
+        long bytes;
     }
 
     /** Gives data to gRPC. A stream of requests gets a copy, which is counted until gRPC releases it. */
@@ -265,12 +268,12 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
             return;
         }
         int length = data.readableBytes();
-        queue.frames++;
+        queue.bytes += MIN_BYTES + length;
         heldBytes += MIN_BYTES + length;
         ByteBuf copy = new UnpooledHeapByteBuf(ctx.alloc(), length, length) {
             @Override
             protected void deallocate() {
-                queue.frames--;
+                queue.bytes -= MIN_BYTES + length;
                 heldBytes -= MIN_BYTES + length;
                 reportLater(ctx);
             }
@@ -294,7 +297,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     }
 
     private void report(ChannelHandlerContext ctx) {
-        if (heldBytes == 0 && reportedBytes == 0) {
+        if (isRefusing || (heldBytes == 0 && reportedBytes == 0)) {
             return;
         }
         if (account == null) {
@@ -323,29 +326,38 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         if (message != null) {
             message.buffered.release();
             heldBytes -= message.countedBytes;
-            if (account != null) {
-                account.setHeldBytes(heldBytes);
-            }
+            if (account != null && !isRefusing) { account.setHeldBytes(heldBytes); }
         }
     }
 
+    /** Spares the smallest streams, which may be those of other users of a proxy. */
     private void refuseIncomplete(ChannelHandlerContext ctx) {
+        isRefusing = true;
         try {
             List<Http2Stream> streams = new ArrayList<>();
-            grpc.connection().forEachActiveStream(stream -> {
-                if (stream.getProperty(partialKey) != null
-                        || (stream.getProperty(streamingKey) instanceof RequestQueue queue && queue.frames > 0)) {
-                    streams.add(stream);
-                }
-                return true;
-            });
+            grpc.connection().forEachActiveStream(streams::add);
+            streams.sort(Comparator.comparingLong(this::bytesOf));
+            long sparedBytes = heldBytes / 8;
             for (Http2Stream stream : streams) {
-                refuse(ctx, stream, EtcdError.TOO_MANY_REQUESTS.toStatus());
+                long bytes = bytesOf(stream);
+                sparedBytes -= bytes;
+                if (sparedBytes < 0 && bytes > 0) {
+                    refuse(ctx, stream, EtcdError.TOO_MANY_REQUESTS.toStatus());
+                }
             }
             ctx.flush();
         } catch (Http2Exception broken) {
             ctx.fireExceptionCaught(broken);
+        } finally {
+            isRefusing = false;
         }
+        Objects.requireNonNull(account).setHeldBytes(0);
+        reportLater(ctx);
+    }
+
+    private long bytesOf(Http2Stream stream) {
+        return (stream.getProperty(partialKey) instanceof PartialMessage message ? message.countedBytes : 0)
+                + (stream.getProperty(streamingKey) instanceof RequestQueue queue ? queue.bytes : 0);
     }
 
     /** Refuses a call. The service sees a cancelled call, and the rest of the request is ignored. */

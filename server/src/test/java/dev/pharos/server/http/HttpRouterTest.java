@@ -275,7 +275,7 @@ class HttpRouterTest {
         assertThat(getWithHost(strict, "good\r\nHost: bad")).startsWith("HTTP/1.1 400");
         assertThat(getWithHost(strict, "bad:2379"))
                 .startsWith("HTTP/1.1 421 Misdirected Request")
-                .contains("--host-whitelist \"bad\"")
+                .contains("--host-whitelist \"localhost,127.0.0.1,bad\"")
                 .doesNotContain("Access-Control");
     }
 

@@ -85,7 +85,7 @@ class TenantIsolationTest {
         server = TestServerProcess.start(ServerSettings.in(own)
                 .withJvm("-XX:+ExitOnOutOfMemoryError")
                 .withFlags("--bcrypt-cost=4", "--unsafe-no-fsync", "--auth-token-ttl=3600"));
-        String endpoint = "127.0.0.1:" + server.setting().ports().client();
+        String endpoint = memberEndpoint();
         direct = Connection.to(endpoint);
         root = UserClient.anonymous(direct).enableAuth();
         root.addUser("greedy", "permType: READWRITE key: 'app/' range_end: 'app0'");
@@ -194,30 +194,35 @@ class TenantIsolationTest {
     private static void flood(String method, String token, Message request, int calls, int repeats) throws IOException {
         String what = "%s, %d bytes, %s"
                 .formatted(method, request.getSerializedSize(), token.isEmpty() ? "anonymous" : "user");
-        try (CallFlood flood = new CallFlood(proxy.endpoint(), source, token)) {
-            long index = raftIndex();
-            flood.open(method, request, PROBE_CALLS, 1);
+        long index = raftIndex();
+        try (CallFlood probe = new CallFlood(memberEndpoint(), source, token)) {
+            probe.open(method, request, PROBE_CALLS, 1);
             long indexAfterProbe = raftIndex();
             if (token.isEmpty()) {
                 assertThat(indexAfterProbe).as("the log after " + what).isEqualTo(index);
             }
             // A call that is refused at once holds nothing.
-            if (flood.endedCalls() < PROBE_CALLS) {
-                for (int i = 0; i < CONNECTIONS; i++) {
-                    flood.open(method, request, calls, repeats);
-                }
-                assertThat(server.isAlive())
-                        .as(() -> what + ": " + server.describe())
-                        .isTrue();
-                changeWatchedKey();
-                assertServed(what);
+            if (probe.endedCalls() == PROBE_CALLS) {
+                return;
             }
+        }
+        try (CallFlood flood = new CallFlood(proxy.endpoint(), source, token)) {
+            for (int i = 0; i < CONNECTIONS; i++) {
+                flood.open(method, request, calls, repeats);
+            }
+            assertThat(server.isAlive()).as(() -> what + ": " + server.describe()).isTrue();
+            changeWatchedKey();
+            assertServed(what);
         }
     }
 
-    /** A linearizable read comes first, so that calls from before have been decided. */
+    private static String memberEndpoint() {
+        return "127.0.0.1:" + server.setting().ports().client();
+    }
+
+    /** A linearizable read comes first, so that the calls from before have been decided. */
     private static long raftIndex() {
-        root.at(connection).call("Range", "key: 'none'");
+        root.call("Range", "key: 'none'");
         return ((StatusResponse) root.call("Status", "")).getRaftIndex();
     }
 
@@ -229,7 +234,7 @@ class TenantIsolationTest {
                         modest.outcome("Watch", "create_request {key: 'own/' range_end: 'own0'}"),
                         modest.outcome("LeaseKeepAlive", "ID: 3"),
                         modest.outcome("Lock", "name: 'own/lock' lease: 3")))
-                .as("another user during " + during)
+                .as(() -> "another user during " + during + ": " + server.describe())
                 .containsOnly("OK");
     }
 
