@@ -249,7 +249,7 @@ class WatchCreateRulesTest {
 
     @Test
     void watchers_beyond_the_share_of_their_tenant_are_rejected() {
-        FairBudget budget = new FairBudget(10_000);
+        FairBudget budget = new FairBudget(15_000);
         Function<String, Client> clientOf = user -> bench
         .new Client(
                 RecordingSink.open(),

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.watch.WatchEngineHarness.Client;
 import dev.pharos.kvstore.watch.event.ChangeBatchQueue;
+import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
@@ -298,5 +299,38 @@ class WatchLaggingTest {
         everything.sink.take();
         bench.put("other", "x");
         assertThat(revisions(everything.sink.take())).containsExactly(4L);
+    }
+
+    @Test
+    void previous_pairs_are_read_in_parts_and_a_revision_with_too_many_cancels_only_their_watchers() {
+        WatchEngineHarness bench =
+                new WatchEngineHarness(NOTHING_RECENT, new ChangeBatchQueue(1000, 1 << 20), 1, 150_000);
+        List<String> keys =
+                IntStream.range(10, 50).mapToObj(key -> "key-" + key).toList();
+        keys.forEach(key -> bench.put(key, "v".repeat(10_000)));
+        Client withPrevious = bench.client();
+        withPrevious.create(prefix("key-", WatchFlag.PREVIOUS));
+        Client plain = bench.client();
+        plain.create(prefix("key-"));
+        Client narrow = bench.client();
+        narrow.create(key("key-49", WatchFlag.PREVIOUS));
+        List.of(withPrevious, plain, narrow).forEach(client -> client.sink.take());
+
+        long first = bench.history.revision() + 1;
+        keys.subList(0, 20).forEach(bench::delete);
+        bench.txn(
+                keys.subList(20, 40).stream().map(MemoryHistory.Change::delete).toArray(MemoryHistory.Change[]::new));
+        Client late = bench.client();
+        late.create(since(first, prefix("key-", WatchFlag.PREVIOUS)));
+
+        for (Client client : List.of(withPrevious, late)) {
+            List<WatchResponse> told = client.sink.take();
+            assertThat(told.stream().flatMap(response -> response.getEventsList().stream()))
+                    .hasSize(20)
+                    .allMatch(event -> event.getPrevKv().getValue().size() == 10_000);
+            assertThat(told.get(told.size() - 1).getCancelReason()).contains("more keys changed in one revision");
+        }
+        assertThat(revisions(plain.sink.take())).hasSize(40);
+        assertThat(revisions(narrow.sink.take())).containsExactly(first + 20);
     }
 }

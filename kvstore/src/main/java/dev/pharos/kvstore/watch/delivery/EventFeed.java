@@ -1,13 +1,13 @@
 package dev.pharos.kvstore.watch.delivery;
 
-import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.watch.event.AsyncHistoryReader;
 import dev.pharos.kvstore.watch.event.RecentEvents;
 import dev.pharos.kvstore.watch.event.SharedEvent;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * The recent events, the history behind them, and the revision up to which synced streams have been served. Owned by
@@ -55,13 +55,33 @@ final class EventFeed {
         return remaining;
     }
 
-    void readPrevious(List<SharedEvent> events, Runnable then) {
+    /**
+     * Reads previous pairs, for as many revisions as there is memory for. If that isn't enough for the first revision,
+     * its other pairs are refused. Large pairs are only kept while the callback runs.
+     *
+     * @param then gets the revision up to which the events are ready; must not start another read
+     */
+    void readPrevious(List<SharedEvent> unordered, LongConsumer then) {
+        List<SharedEvent> events = unordered.stream()
+                .distinct()
+                .sorted(Comparator.comparingLong(SharedEvent::revision))
+                .toList();
         history.previous(events, pairs -> {
+            long bytes = 0;
             for (int i = 0; i < pairs.size(); i++) {
-                Optional<EncodedKeyValue> pair = pairs.get(i);
-                recent.setPrevious(events.get(i), pair);
+                recent.setPrevious(events.get(i), pairs.get(i));
+                bytes += pairs.get(i).map(pair -> pair.encoded().length()).orElse(0);
             }
-            then.run();
+            long first = events.get(0).revision();
+            List<SharedEvent> unread = events.subList(pairs.size(), events.size());
+            unread.stream().filter(event -> event.revision() == first).forEach(SharedEvent::refusePrevious);
+            then.accept(
+                    unread.isEmpty()
+                            ? Long.MAX_VALUE
+                            : Math.max(first, unread.get(0).revision() - 1));
+            if (bytes > limit.bytes() || !unread.isEmpty()) {
+                events.forEach(recent::forgetPrevious);
+            }
         });
     }
 }

@@ -35,8 +35,13 @@ final class SyncedDelivery {
                 return;
             }
             EventSpan span = feed.recent.read(feed.dispatched() + 1, feed.limit);
-            if (!registry.needsPrevious() || ensurePrevious(span)) {
+
+            List<SharedEvent> missing = registry.needsPrevious() ? missingPrevious(span) : List.of();
+            if (missing.isEmpty()) {
                 dispatch(span);
+            } else {
+                isReadingPrevious = true;
+                feed.readPrevious(missing, ready -> onPreviousRead(span.upTo(ready)));
             }
         }
     }
@@ -54,23 +59,22 @@ final class SyncedDelivery {
         }
     }
 
-    private boolean ensurePrevious(EventSpan span) {
+    /** New watchers may need further pairs; the next turn then reads all of them together. */
+    private void onPreviousRead(EventSpan span) {
+        isReadingPrevious = false;
+        if (missingPrevious(span).isEmpty()) {
+            dispatch(span);
+        }
+    }
+
+    private List<SharedEvent> missingPrevious(EventSpan span) {
         List<SharedEvent> missing = new ArrayList<>();
         for (SharedEvent event : span.events()) {
             if (event.needsPrevious() && needsPrevious(event)) {
                 missing.add(event);
             }
         }
-        List<SharedEvent> remaining = feed.findRecentPrevious(missing);
-        if (remaining.isEmpty()) {
-            return true;
-        }
-        isReadingPrevious = true;
-        feed.readPrevious(remaining, () -> {
-            isReadingPrevious = false;
-            run();
-        });
-        return false;
+        return feed.findRecentPrevious(missing);
     }
 
     private boolean needsPrevious(SharedEvent event) {
@@ -133,7 +137,12 @@ final class SyncedDelivery {
             return;
         }
         WatchStreamState stream = watcher.range.stream;
-        if (stream.undelivered.isEmpty() && stream.canSend()) {
+        boolean hasOverflowed = watcher.range.hasOverflowed(watcher);
+        if (hasOverflowed) {
+            // It may fit without the pairs that other watchers need.
+            unsynced.enqueue(stream);
+        }
+        if (!hasOverflowed && stream.undelivered.isEmpty() && stream.canSend()) {
             sender.send(watcher, revision, events);
         } else {
             stream.undelivered.add(watcher);

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.watch.protocol.WatchMessage;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -159,7 +160,7 @@ final class UnsyncedDelivery {
         }
         groups.forEach(group -> group.served = true);
         collect(span, groups);
-        boolean ready = ensurePrevious(span);
+        boolean ready = ensurePrevious(span, groups);
         if (ready) {
             send(Math.max(feed.recent.newest(), span.through()));
         }
@@ -234,25 +235,30 @@ final class UnsyncedDelivery {
         }
     }
 
-    private boolean ensurePrevious(EventSpan span) {
+    private boolean ensurePrevious(EventSpan span, Set<WatcherGroup> groups) {
         if (!registry.needsPrevious()) {
             return true;
         }
         List<SharedEvent> missing = new ArrayList<>();
-        for (WatchedRange range : matched) {
+        // If not all fit, the watchers that need few get theirs.
+        for (WatchedRange range : matched.stream()
+                .sorted(Comparator.comparingInt(WatchedRange::collectedCount))
+                .toList()) {
             if (range.stream.withPrevious > 0) {
                 range.addMissingPrevious(missing);
             }
         }
+        long oldest = groups.stream().mapToLong(group -> group.cursor).min().orElseThrow();
+        missing.removeIf(event -> event.revision() < oldest);
         List<SharedEvent> remaining = feed.findRecentPrevious(missing);
         if (remaining.isEmpty()) {
             return true;
         }
         if (!isReading) {
             isReading = true;
-            feed.readPrevious(remaining, () -> {
+            feed.readPrevious(remaining, ready -> {
+                deliver(span.upTo(ready), null);
                 isReading = false;
-                deliver(span, null);
             });
         }
         return false;
@@ -272,7 +278,7 @@ final class UnsyncedDelivery {
     }
 
     private void send(Watcher watcher, long revision, long compactRevision) {
-        boolean tooMany = watcher.range.hasOverflowed();
+        boolean tooMany = watcher.range.hasOverflowed(watcher);
         EncodedEvents events = tooMany ? EncodedEvents.NONE : watcher.range.select(watcher, compactRevision);
         if (!tooMany && events.count() == 0) {
             return;

@@ -31,6 +31,9 @@ final class WatchedRange implements RangeItem {
     /** Set while a span is being delivered if its events need too much memory. */
     private boolean overflowed;
 
+    /** The newest collected event whose previous pair needs too much memory; 0 for none. */
+    private long refusedRevision;
+
     WatchedRange(WatchStreamState stream, KeyRange range) {
         this.stream = stream;
         this.range = range;
@@ -83,6 +86,9 @@ final class WatchedRange implements RangeItem {
         if (overflowed) {
             return false;
         }
+        if (event.isPreviousTooLarge()) {
+            refusedRevision = event.revision();
+        }
         if (single == null) {
             single = event;
             return true;
@@ -106,14 +112,20 @@ final class WatchedRange implements RangeItem {
         return first;
     }
 
-    boolean hasOverflowed() {
-        return overflowed;
+    int collectedCount() {
+        return collected == null ? 1 : collected.events.size();
+    }
+
+    /** Whether there is no memory for what the watcher would get. */
+    boolean hasOverflowed(Watcher watcher) {
+        return overflowed || (watcher.has(WatchFlag.PREVIOUS) && refusedRevision >= Math.max(1, watcher.position()));
     }
 
     void clear() {
         single = null;
         collected = null;
         overflowed = false;
+        refusedRevision = 0;
     }
 
     /** Adds the collected events whose previous pairs haven't been looked up yet. */

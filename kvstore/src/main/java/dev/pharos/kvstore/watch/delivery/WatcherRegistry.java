@@ -22,7 +22,6 @@ final class WatcherRegistry {
     final Set<WatchStreamState> streams = new LinkedHashSet<>();
     private long serials;
     private int watchers;
-
     private int slow;
     private int withPrevious;
 
@@ -62,7 +61,8 @@ final class WatcherRegistry {
     }
 
     private static long bytes(KeyRange range) {
-        return (long) RANGE_BYTES + range.key().length() + range.rangeEnd().length();
+        // The collector wastes up to a third of the space around large arrays.
+        return RANGE_BYTES + 3L * (range.key().length() + range.rangeEnd().length()) / 2;
     }
 
     /** Registers a watcher in the main group. Its range must be from {@link #admit}. */

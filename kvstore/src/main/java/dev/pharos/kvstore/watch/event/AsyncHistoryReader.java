@@ -64,12 +64,15 @@ public final class AsyncHistoryReader {
         }
     }
 
-    /** Reads the previous pair of each event, in order. */
+    /** Reads the previous pairs of the first events, in order: as many as there is memory for, with their encodings. */
     public void previous(List<SharedEvent> events, Consumer<List<Optional<EncodedKeyValue>>> callback) {
         worker.execute(() -> {
             List<Optional<EncodedKeyValue>> pairs = new ArrayList<>(events.size());
-            for (SharedEvent event : events) {
-                pairs.add(history.previous(event.event()));
+            for (long bytes = 0; pairs.size() < events.size() && bytes < maxBytes / 3; ) {
+                Optional<EncodedKeyValue> pair =
+                        history.previous(events.get(pairs.size()).event());
+                pairs.add(pair);
+                bytes += pair.map(found -> found.encoded().length()).orElse(0);
             }
             hubThread.execute(() -> callback.accept(pairs));
         });

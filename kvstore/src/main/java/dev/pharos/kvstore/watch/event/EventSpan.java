@@ -10,4 +10,9 @@ public record EventSpan(long from, long through, SharedEvents events) {
     public boolean contains(long cursor) {
         return cursor >= from && cursor <= through;
     }
+
+    /** Returns the part of the span up to a revision. */
+    public EventSpan upTo(long revision) {
+        return revision >= through ? this : new EventSpan(from, revision, events.through(revision));
+    }
 }

@@ -137,8 +137,16 @@ public final class RecentEvents {
 
     /** Sets the previous pair of an event, and updates the memory size if the event is in this buffer. */
     public void setPrevious(SharedEvent event, Optional<EncodedKeyValue> previous) {
+        change(event, () -> event.setPrevious(previous));
+    }
+
+    public void forgetPrevious(SharedEvent event) {
+        change(event, event::forgetPrevious);
+    }
+
+    private void change(SharedEvent event, Runnable change) {
         long before = event.memoryBytes();
-        event.setPrevious(previous);
+        change.run();
         if (contains(event)) {
             bytes += event.memoryBytes() - before;
         }

@@ -33,6 +33,7 @@ public final class SharedEvent {
     private final Event event;
     private final Bytes key;
     private boolean previousKnown;
+    private boolean isPreviousTooLarge;
     private @Nullable EncodedKeyValue previous;
     private @Nullable EncodedEvents plain;
     private @Nullable EncodedEvents full;
@@ -68,6 +69,24 @@ public final class SharedEvent {
     public void setPrevious(Optional<EncodedKeyValue> found) {
         previous = found.orElse(null);
         previousKnown = true;
+    }
+
+    /** Records that there is no memory for the previous pair, so that watchers that need it can't get this event. */
+    public void refusePrevious() {
+        previousKnown = true;
+        isPreviousTooLarge = true;
+    }
+
+    public boolean isPreviousTooLarge() {
+        return isPreviousTooLarge;
+    }
+
+    /** Drops the previous pair that was looked up, or its refusal. */
+    void forgetPrevious() {
+        previous = null;
+        full = null;
+        previousKnown = false;
+        isPreviousTooLarge = false;
     }
 
     public EncodedEvents encoded() {

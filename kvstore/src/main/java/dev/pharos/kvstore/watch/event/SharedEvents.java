@@ -3,6 +3,7 @@ package dev.pharos.kvstore.watch.event;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.wire.value.Bytes;
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,19 @@ public final class SharedEvents extends AbstractList<SharedEvent> implements Ran
     /** @param maxBytes the limit for the memory of all shared events; no further ones are created above it */
     static SharedEvents ofHistory(List<Event> events, long maxBytes) {
         return new SharedEvents(events, new SharedEvent[events.size()], maxBytes);
+    }
+
+    /** Returns the events up to a revision. */
+    SharedEvents through(long revision) {
+        int count = 0;
+        while (count < size()
+                && (shared[count] == null
+                                ? events.get(count).revision()
+                                : get(count).revision())
+                        <= revision) {
+            count++;
+        }
+        return new SharedEvents(events, Arrays.copyOf(shared, count), maxBytes - bytes);
     }
 
     /** Returns the key of an event without creating the shared event. */
