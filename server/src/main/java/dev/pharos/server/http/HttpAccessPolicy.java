@@ -71,7 +71,9 @@ public record HttpAccessPolicy(
         }
         String host = exchange.head().host();
         boolean hasList = !hosts.isEmpty() && !hosts.contains(ALL);
-        String names = hasList ? "one of the names in its --host-whitelist" : "localhost, by its IP address, or by an advertised name";
+        String names = hasList
+                ? "one of the names in its --host-whitelist"
+                : "localhost, by its IP address, or by an advertised name";
         String text = FOREIGN_HOST.replace("NAMES", names).replace("LIST", "localhost,127.0.0.1," + host);
         exchange.respond(CompleteHttpResponse.error(421, text.replace("HOST", host)));
         return true;

@@ -29,6 +29,7 @@ public final class AttackTarget implements AutoCloseable {
     private static final long STUCK_NANOS = 1_500_000_000;
 
     private final Ports ports;
+    private final int clientPort;
     private final Duration time;
     private final AtomicInteger connecting = new AtomicInteger();
     private final AtomicInteger speaking = new AtomicInteger();
@@ -41,7 +42,9 @@ public final class AttackTarget implements AutoCloseable {
         return thread;
     });
 
-    AttackTarget(Ports ports, Duration time) {
+    /** @param clientPort that of the server, or of a proxy in front of it */
+    AttackTarget(Ports ports, int clientPort, Duration time) {
+        this.clientPort = clientPort;
         this.ports = ports;
         this.time = time;
     }
@@ -57,7 +60,7 @@ public final class AttackTarget implements AutoCloseable {
      * closed.
      */
     public void clients(int connections, Conversation conversation) {
-        open(connections, ports.client(), conversation);
+        open(connections, clientPort, conversation);
     }
 
     /** Like {@link #clients}, but clients reconnect when the server disconnects them. */
@@ -70,7 +73,7 @@ public final class AttackTarget implements AutoCloseable {
                 } catch (IOException disconnected) {
                     present.close();
                     open.remove(present);
-                    present = connected(ports.client());
+                    present = connected(clientPort);
                 }
             }
         });
@@ -111,6 +114,10 @@ public final class AttackTarget implements AutoCloseable {
     private Socket connected(int port) throws IOException {
         Socket socket = new NotingSocket();
         open.add(socket);
+        if (port == clientPort && port != ports.client()) {
+            // The agent has shares for addresses, and none for users.
+            socket.bind(new InetSocketAddress("127.0.0.2", 0));
+        }
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return socket;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.server.chaos.ProcessResources;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
+import dev.pharos.testkit.proxy.ServerProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -20,11 +21,15 @@ final class AttackedServer implements AutoCloseable {
     private static final long DIRECT_LEFT_BEHIND = 64 * MIB;
 
     private final TestServerProcess server;
+    private final ServerProxy proxy;
     private final HonestClient client;
 
     private AttackedServer(TestServerProcess server) {
         this.server = server;
-        this.client = HonestClient.start(server.setting().ports());
+        this.proxy = ServerProxy.processInFrontOf(
+                "127.0.0.1:" + server.setting().ports().client(),
+                server.setting().folder());
+        this.client = HonestClient.start(server.setting().ports(), proxy.endpoint());
     }
 
     static AttackedServer start(Path folder) {
@@ -49,7 +54,7 @@ final class AttackedServer implements AutoCloseable {
         client.service();
         LockSupport.parkNanos(quiet.toNanos());
         ServiceQuality before = client.service();
-        try (AttackTarget target = new AttackTarget(server.setting().ports(), time)) {
+        try (AttackTarget target = new AttackTarget(server.setting().ports(), proxy.port(), time)) {
             attack.on(target);
             target.awaitEnd();
             assertThat(server.isAlive()).as(server::describe).isTrue();
@@ -76,6 +81,7 @@ final class AttackedServer implements AutoCloseable {
     @Override
     public void close() {
         client.close();
+        proxy.close();
         server.close();
     }
 }

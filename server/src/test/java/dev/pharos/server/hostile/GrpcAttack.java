@@ -3,12 +3,15 @@ package dev.pharos.server.hostile;
 import static dev.pharos.server.hostile.SocketIo.say;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.server.chaos.RandomInput;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /** Misuse of the HTTP/2 frames that carry gRPC. */
@@ -64,6 +67,28 @@ enum GrpcAttack implements Attack {
             }
             say(socket, calls);
         }
+    })),
+
+    /** Streams that take no responses, and whose further requests wait in the server, each in a frame of its own. */
+    QUEUED_REQUESTS(target -> target.clients(8, socket -> {
+        byte[] noWindow = new WireBytes().number(4, 2).number(0, 4).bytes();
+        say(socket, new WireBytes().say(WireBytes.PREFACE).frame(WireBytes.SETTINGS, 0, 0, noWindow));
+        byte[] renewal = new WireBytes().say(0).number(0, 4).bytes();
+        for (int stream = 1; stream < 20 && !target.isOver(); stream += 2) {
+            WireBytes requests = new WireBytes().call(stream, "/etcdserverpb.Lease/LeaseKeepAlive");
+            for (int i = 0; i < 100_000; i++) {
+                requests.frame(WireBytes.DATA, 0, stream, renewal);
+            }
+            say(socket, requests);
+        }
+    })),
+
+    /** Random bytes, frames and damaged requests, each on a new connection. */
+    RANDOM_INPUT(target -> target.insistingClients(4, socket -> {
+        socket.getOutputStream().write(new RandomInput(new SplittableRandom()).next());
+        socket.setSoTimeout(20);
+        socket.getInputStream().readNBytes(1 << 16);
+        throw new EOFException();
     })),
 
     /** Headers that are never complete. */

@@ -37,13 +37,13 @@ final class HonestClient implements AutoCloseable {
 
     private List<String> failures = new ArrayList<>();
 
-    private HonestClient(Ports ports) {
+    private HonestClient(Ports ports, String grpcEndpoint) {
         this.ports = ports;
-        this.connection = Connection.to("127.0.0.1:" + ports.client());
+        this.connection = Connection.to(grpcEndpoint);
     }
 
-    static HonestClient start(Ports ports) {
-        HonestClient client = new HonestClient(ports);
+    static HonestClient start(Ports ports, String grpcEndpoint) {
+        HonestClient client = new HonestClient(ports, grpcEndpoint);
         client.thread.setDaemon(true);
         client.thread.start();
         return client;

@@ -35,6 +35,10 @@ public record ServerProxy(String endpoint, Runnable stop) implements AutoCloseab
                 .orElseGet(() -> new ServerProxy(serverEndpoint, () -> {}));
     }
 
+    public int port() {
+        return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
+    }
+
     @Override
     public void close() {
         stop.run();
