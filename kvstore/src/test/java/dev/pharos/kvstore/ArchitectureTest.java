@@ -53,6 +53,8 @@ final class ArchitectureTest {
             .allow("proposal", "auth", "model", "apply")
             .allow(
                     "operations",
+                    "index",
+                    "mvcc.read",
                     "v2store",
                     "backend",
                     "auth",

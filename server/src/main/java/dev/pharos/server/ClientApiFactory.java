@@ -80,9 +80,7 @@ record ClientApiFactory(
                         member,
                         context.authenticator(),
                         auditLog,
-                        new AuthInterceptor.Limits(
-                                options().service().limits().maxTxnOps(),
-                                context.componentOptions().callBudget())));
+                        new AuthInterceptor.Limits(options().service().limits().maxTxnOps(), context.callMemory())));
     }
 
     /** Also starts the expiry of v2 keys, which other members may have written even if this one serves no v2 API. */

@@ -82,6 +82,7 @@ import dev.pharos.server.telemetry.ApplyMetricsRecorder;
 import dev.pharos.server.telemetry.HealthMetricsRecorder;
 import dev.pharos.server.telemetry.MetricsBindings;
 import dev.pharos.server.telemetry.OperationMetricsRecorder;
+import dev.pharos.server.telemetry.OverdraftReporter;
 import dev.pharos.server.telemetry.PeerEventReporter;
 import dev.pharos.server.telemetry.RejectedConnectionLog;
 import dev.pharos.server.telemetry.SnapshotInstallLog;
@@ -370,7 +371,12 @@ public final class KvServer implements AutoCloseable {
 
     private ClientApiFactory createServices(PeerMembershipSync membership, PeerClient peerClient) {
         ServiceContext context = new ServiceContext(
-                pools, componentOptions, membership, new HttpLeaderClient(peerClient), authenticator);
+                pools,
+                componentOptions,
+                membership,
+                new HttpLeaderClient(peerClient),
+                authenticator,
+                componentOptions.callBudget(new OverdraftReporter(log, metrics.security().shareRefusals)));
         GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, watchHub, context));
         return new ClientApiFactory(member, services, context, metrics, auditLog);
     }

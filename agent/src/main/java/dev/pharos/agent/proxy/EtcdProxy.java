@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EtcdProxy.class.getName());
-
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Probe HEALTH =
             Probe.of(Caller.ANONYMOUS, KeyRange.single(Bytes.fromUtf8("health")), Consistency.LINEARIZABLE);

@@ -28,7 +28,6 @@ public final class Upstream {
     private final ClusterChannel channel;
     private final EventLoop loop;
     private long newestRevision;
-
     private boolean isAway;
 
     public Upstream(ClusterChannel channel) {

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * they have the same credentials, so the cluster itself decides who may see each event.
  */
 public final class SharedWatches {
-
     private static final long MAX_HISTORY_BYTES = 32 << 20;
     private static final long MAX_FEED_HISTORY_BYTES = 4 << 20;
 

@@ -114,8 +114,11 @@ final class CommandExecutor {
     }
 
     private AppliedResult txn(TxnRequest request, CommandContext command) {
-        var response = new TxnExecutor(executor(command)).run(request);
-        return AppliedResult.of(response.setHeader(command.header()).build());
+        KvCommandExecutor executor = executor(command);
+        var response = new TxnExecutor(executor).run(request);
+        return executor.hasReadTooMuch()
+                ? AppliedResult.rejected(RequestRejectedException.responseDropped())
+                : AppliedResult.of(response.setHeader(command.header()).build());
     }
 
     private AppliedResult compact(CompactionRequest request, CommandContext command) {

@@ -20,9 +20,13 @@ import java.util.Optional;
 
 /** Runs puts, deletes and ranges inside a store transaction, and attaches and detaches the keys of leases. */
 final class KvCommandExecutor implements RangeSource {
+    /** More than any estimate that was admitted. Writes that come between the estimate and the entry can cause it. */
+    private static final long MAX_READ_BYTES = Runtime.getRuntime().maxMemory() / 3;
+
     private final WriteTxn txn;
     private final LeaseStore leases;
     private final boolean awaited;
+    private long readBytes;
 
     /** @param awaited whether a caller waits for the responses; previous pairs and ranges are not read otherwise */
     KvCommandExecutor(WriteTxn txn, LeaseStore leases, boolean awaited) {
@@ -105,10 +109,17 @@ final class KvCommandExecutor implements RangeSource {
     }
 
     RangeResponse range(RangeRequest request) {
-        if (!awaited) {
+        if (!awaited || hasReadTooMuch()) {
             return RangeResponse.getDefaultInstance();
         }
-        return RangeResponseMapper.toResponse(
+        RangeResponse response = RangeResponseMapper.toResponse(
                 ResponseHeaderFactory.inTxn(revision()), txn.range(RangeQueryMapper.of(request)));
+        readBytes += response.getSerializedSize();
+        return response;
+    }
+
+    /** Whether further ranges are left out, so that the response must not be sent. */
+    boolean hasReadTooMuch() {
+        return readBytes > MAX_READ_BYTES;
     }
 }

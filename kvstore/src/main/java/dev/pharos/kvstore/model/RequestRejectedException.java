@@ -31,4 +31,10 @@ public final class RequestRejectedException extends RuntimeException {
     public String advice() {
         return advice;
     }
+
+    /** A timeout tells clients that the outcome is unknown, so they don't simply repeat the write. */
+    public static RequestRejectedException responseDropped() {
+        return new RequestRejectedException(
+                EtcdError.TIMEOUT, "the write was applied, but there is no memory for its response");
+    }
 }

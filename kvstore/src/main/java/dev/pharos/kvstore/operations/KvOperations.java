@@ -46,9 +46,6 @@ public final class KvOperations {
      */
     private static final int MAX_OPERATIONS_ON_EVENT_LOOP = 1000;
 
-    /** About what the objects of an operation use while it waits to be validated. */
-    private static final long BYTES_PER_OPERATION = 256;
-
     private static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final MemberContext member;
@@ -224,12 +221,8 @@ public final class KvOperations {
             int operations = TxnValidator.validateOperations(request, maxTxnOperations);
             return operations <= MAX_OPERATIONS_ON_EVENT_LOOP
                     ? executeTxn(request, reservation)
-                    : withMemory(
-                            reservationUntilBuilt(),
-                            operations * BYTES_PER_OPERATION,
-                            () -> CompletableFuture.supplyAsync(
-                                            () -> executeTxn(request, reservation), workers.of(tenant))
-                                    .thenCompose(answer -> answer));
+                    : CompletableFuture.supplyAsync(() -> executeTxn(request, reservation), workers.of(tenant))
+                            .thenCompose(answer -> answer);
         });
     }
 
@@ -255,24 +248,27 @@ public final class KvOperations {
     }
 
     private CompletionStage<TxnResponse> executeReadOnlyTxn(TxnRequest request, MemoryReservation reservation) {
-        long bytes = ReadCost.bytes(request, member.store().view());
-        return withMemory(reservation, bytes, () -> {
-            CompletableFuture<Void> fresh = awaitFreshness(Freshness.of(TxnValidator.isSerializable(request)));
-            return bytes <= MAX_BYTES_ON_EVENT_LOOP
-                    ? fresh.thenApply(ready -> read(request))
-                    : fresh.thenApplyAsync(ready -> read(request), workers.of(tenant));
-        });
+        return awaitFreshness(Freshness.of(TxnValidator.isSerializable(request)))
+                .thenCompose(ready -> {
+                    ReadView view = view();
+                    long bytes = ReadCost.bytes(request, view);
+                    return withMemory(
+                            reservation,
+                            bytes,
+                            () -> bytes <= MAX_BYTES_ON_EVENT_LOOP
+                                    ? CompletableFuture.completedFuture(read(request, view))
+                                    : CompletableFuture.supplyAsync(() -> read(request, view), workers.of(tenant)));
+                });
     }
 
     /**
      * Reserves the memory before the proposal, because this member must be able to hold what the entry makes it read.
      */
-    private static <T> CompletionStage<T> withMemory(
+    private static <T extends Message> CompletionStage<T> withMemory(
             MemoryReservation reservation, long bytes, Supplier<CompletionStage<T>> operation) {
-        if (bytes == 0) {
-            return operation.get();
+        if (bytes > 0) {
+            reservation.acquire(bytes);
         }
-        reservation.acquire(bytes);
         CompletionStage<T> answer;
         try {
             answer = operation.get();
@@ -280,11 +276,16 @@ public final class KvOperations {
             reservation.responseBuilt();
             throw refused;
         }
-        return answer.whenComplete((built, failure) -> reservation.responseBuilt());
+        return answer.whenComplete((built, failure) -> {
+            boolean fits = failure != null || reservation.tryCover(built.getSerializedSize());
+            reservation.responseBuilt();
+            if (!fits) {
+                throw RequestRejectedException.responseDropped();
+            }
+        });
     }
 
-    private TxnResponse read(TxnRequest request) {
-        ReadView view = view();
+    private TxnResponse read(TxnRequest request, ReadView view) {
         return ReadOnlyTxn.run(request, new ViewReader(view), member.header(view.revision()));
     }
 

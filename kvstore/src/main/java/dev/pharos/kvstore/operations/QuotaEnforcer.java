@@ -146,7 +146,7 @@ public final class QuotaEnforcer {
     }
 
     /**
-     * Runs a write that creates long keys, unless that could raise the alarm for all: the last quarter of the memory is
+     * Runs a write that creates long keys, unless that could raise the alarm for all: the second half of the memory is
      * closed to a tenant whose long keys are more than a quarter of what is free.
      */
     <T> CompletionStage<T> withLongKeys(Tenant tenant, long bytes, Supplier<CompletionStage<T>> write) {
@@ -155,10 +155,10 @@ public final class QuotaEnforcer {
         }
         AtomicLong created = createdLongKeyBytes.get(tenant, first -> new AtomicLong());
         long free = freeHeapBytes() - proposedLongKeyBytes.get() - bytes;
-        if (free < heapShareBytes / 4 && created.get() + bytes > free / 4) {
+        if (free < heapShareBytes / 2 && created.get() + bytes > free / 4) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,
-                    "the memory for keys is nearly full, and " + tenant + " has used its share for keys above "
+                    "the memory for keys is half full, and " + tenant + " has used its share for keys above "
                             + LONG_KEY_BYTES + " bytes; use shorter keys, delete some, or raise PHAROS_HEAP");
         }
         CompletionStage<T> result = write.get();

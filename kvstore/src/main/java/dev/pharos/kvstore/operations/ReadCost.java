@@ -1,12 +1,15 @@
 package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
+import dev.pharos.kvstore.model.RangeQuery.Sort;
 import dev.pharos.kvstore.model.RangeQuery.SortOrder;
 import dev.pharos.kvstore.model.RangeQuery.SortTarget;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -25,6 +28,8 @@ public final class ReadCost {
 
     /** The objects that describe a pair while a response is built, besides its bytes. */
     private static final long BYTES_PER_PAIR = 200;
+
+    private static final long LARGE_PAIR_BYTES = 2 << 20;
 
     private ReadCost() {}
 
@@ -56,23 +61,56 @@ public final class ReadCost {
         return view.pairBytes(range, 0) + count(range, view) * BYTES_PER_PAIR;
     }
 
-    /**
-     * Returns the estimated memory of a query's result. If the result is sorted or filtered, the pairs are assumed to
-     * have average size.
-     */
+    /** Returns at least the memory of a query's result. */
     public static long bytes(RangeQuery query, ReadView view) {
         if (query.content() == Content.COUNT_ONLY) {
             return 0;
         }
+        if (!isNewest(query, view)) {
+            return bytesInThePast(query, view);
+        }
         long count = count(query.range(), view);
         long max = query.limit() > 0 ? Math.min(query.limit(), count) : count;
-        if (query.content() == Content.KEYS_ONLY) {
-            return max * BYTES_PER_PAIR;
+        boolean isPrefixOfRange = max == count || (query.filter().isNone() && inKeyOrder(query));
+        if (isPrefixOfRange && readsValues(query)) {
+            return view.pairBytes(query.range(), max) + max * BYTES_PER_PAIR;
         }
-        if (query.filter().isNone() && inKeyOrder(query)) {
-            return view.pairBytes(query.range(), query.limit()) + maxPairs(query, view) * BYTES_PER_PAIR;
+        return largest(query, view, max, isPrefixOfRange ? max : count) + max * BYTES_PER_PAIR;
+    }
+
+    private static boolean readsValues(RangeQuery query) {
+        return query.content() != Content.KEYS_ONLY || query.sort().target() == SortTarget.VALUE;
+    }
+
+    /** Returns a bound for the sum of the largest pairs or keys among the first ones of a range. */
+    private static long largest(RangeQuery query, ReadView view, long wanted, long among) {
+        long usual = readsValues(query) ? view.pairBytes(query.range(), 0) / Math.max(1, among) * 2 : DEFAULT_KEY_BYTES;
+        long largest = 0;
+        long excess = 0;
+        IndexCursor entry = view.cursor(query.range());
+        for (long left = among; left > 0 && entry.next(); ) {
+            if (entry.isLive()) {
+                long bytes = readsValues(query) ? entry.pairBytes() : entry.keyLength();
+                largest = Math.max(largest, bytes);
+                excess += Math.max(0, bytes - usual);
+                left--;
+            }
         }
-        return (long) (bytes(query.range(), view) * ((double) max / Math.max(1, count)));
+        return Math.min(wanted * largest, wanted * usual + excess);
+    }
+
+    /** The index knows nothing about old values. A sorted result counts as the whole range, or as the largest pairs. */
+    private static long bytesInThePast(RangeQuery query, ReadView view) {
+        RangeQuery unsorted =
+                query.withSort(Sort.BY_KEY).withContent(readsValues(query) ? Content.PAIRS : query.content());
+        try {
+            RangeSize size = view.size(inKeyOrder(query) ? unsorted : unsorted.withLimit(0));
+            long max = query.limit() > 0 ? Math.min(query.limit(), size.count()) : size.count();
+            return Math.min(size.pairBytes(), max * LARGE_PAIR_BYTES) + max * BYTES_PER_PAIR;
+        } catch (RequestRejectedException compactedOrInTheFuture) {
+            // The read reports it, or it is charged when it is built.
+            return 0;
+        }
     }
 
     /** Returns the approximate memory that the ranges of a transaction need, for the larger branch. */

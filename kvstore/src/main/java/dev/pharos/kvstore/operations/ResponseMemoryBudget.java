@@ -9,22 +9,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the heap memory of responses that are built as a whole: sorted ranges, and the pairs that transactions and
- * deletes return. If a tenant's share has no room for a response, the request is rejected before anything is read. Thread-safe.
+ * deletes return. If a tenant's share has no room for a response, the request is rejected before anything is read.
+ * Thread-safe.
  */
 public final class ResponseMemoryBudget {
+    /** Shorter responses leave the heap at once, and never wait for memory. */
+    public static final int UNCOUNTED_BYTES = 4096;
+
     /** Responses up to this size have their own share, so that large ones can't block them. */
     static final long SMALL_BYTES = 64 * 1024;
 
-    private static final int SHARE_OF_SMALL = 8;
+    private static final int SHARE_OF_SMALL = 6;
 
     private final long maxBytes;
     private final FairBudget large;
     private final FairBudget small;
 
-    /** @param maxBytes the size of the largest response; a quarter more is kept for other tenants */
-    public ResponseMemoryBudget(long maxBytes) {
-        this.maxBytes = maxBytes;
-        this.large = new FairBudget(maxBytes + maxBytes / 4);
+    /** @param large the memory for all but small responses, which tenants also use for other things */
+    public ResponseMemoryBudget(FairBudget large) {
+        this.large = large;
+        this.maxBytes = large.maxChargeBytes();
         this.small = new FairBudget(maxBytes / SHARE_OF_SMALL);
     }
 
@@ -45,6 +49,7 @@ public final class ResponseMemoryBudget {
     public final class MemoryReservation {
         private final Tenant tenant;
         private @Nullable Account account;
+        private long reservedBytes;
         private boolean built;
         private boolean sent;
 
@@ -79,8 +84,24 @@ public final class ResponseMemoryBudget {
         }
 
         private boolean tryCharge(FairBudget budget, long bytes) {
-            account = budget.open(tenant);
-            return account.tryCharge(bytes);
+            // Responses count as one more connection, so that they leave room for their tenant's calls.
+            account = budget.open(tenant, ResponseMemoryBudget.this);
+            if (!account.tryCharge(bytes)) {
+                return false;
+            }
+            reservedBytes = bytes;
+            return true;
+        }
+
+        /** Charges what a response has beyond its estimate, because writes came first. Returns whether that fits. */
+        synchronized boolean tryCover(long actualBytes) {
+            if (actualBytes <= Math.max(reservedBytes, UNCOUNTED_BYTES)) {
+                return true;
+            }
+            if (account != null) {
+                account.close();
+            }
+            return tryAcquire(actualBytes);
         }
 
         /** The response is built, or it has failed. */

@@ -92,7 +92,6 @@ public final class Proposer {
         this.wakeLoop = node::wakeLoop;
         this.ids = ids;
         this.limits = limits;
-
         this.timer = timer;
     }
 

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.wire.budget.FairBudget;
 import dev.pharos.wire.budget.Tenant;
 import org.junit.jupiter.api.Test;
 
 class ResponseMemoryBudgetTest {
     private static final long MIB = 1 << 20;
 
-    private final ResponseMemoryBudget budget = new ResponseMemoryBudget(10 * MIB);
+    private final ResponseMemoryBudget budget = new ResponseMemoryBudget(new FairBudget(18 * MIB));
 
     @Test
     void a_response_holds_its_memory_until_it_is_built_and_sent() {
@@ -58,8 +59,15 @@ class ResponseMemoryBudgetTest {
 
         assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(10 * MIB))
                 .isFalse();
-        assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(MIB / 2))
+        assertThat(budget.reserve(new Tenant(Tenant.Kind.USER, "other")).tryAcquire(2 * MIB))
                 .isTrue();
+    }
+
+    @Test
+    void a_response_that_outgrows_its_estimate_is_charged_if_there_is_room() {
+        assertThat(taking(1).tryCover(6 * MIB)).isTrue();
+        assertThat(budget.usedBytes()).isEqualTo(6 * MIB);
+        assertThat(taking(1).tryCover(6 * MIB)).isFalse();
     }
 
     private MemoryReservation taking(long bytes) {

@@ -19,7 +19,6 @@ final class ConsoleRouter implements RequestHandler {
     private static final String API = "api/";
     private static final String GATEWAY = "v3/";
     private final ConsoleFiles files = new ConsoleFiles();
-
     private final ConsoleSessions sessions;
     private final PageResponder responder;
     private final Optional<JsonGateway> gateway;
@@ -50,7 +49,6 @@ final class ConsoleRouter implements RequestHandler {
         if (head.path().equals("/sd/prometheus")) {
             requireMethod(exchange, "GET");
             responder.servePrometheus(exchange, sessions.callerOf(exchange));
-
         } else if (head.path().startsWith(ROOT)) {
             return routeBelowRoot(exchange, head.path().substring(ROOT.length()));
         } else {

@@ -97,7 +97,9 @@ final class PageStreams implements AutoCloseable {
     private final AtomicBoolean isTicking = new AtomicBoolean();
     private volatile boolean isEnded;
 
-    /** The processor time that tenants may use now, unless it is the maximum. Owned by the thread, like the next field. */
+    /**
+     * The processor time that tenants may use now, unless it is the maximum. Owned by the thread, like the next field.
+     */
     private final Map<Tenant, Long> cpuCreditNanos = new HashMap<>();
 
     private long lastTickNanos = System.nanoTime();

@@ -34,6 +34,10 @@ final class AcquisitionAttempt {
     private final SynchronizationContext syncContext = new SynchronizationContext((thread, bug) -> fail(bug));
 
     private boolean done;
+
+    /** The caller is charged for its value until the outcome is there, so that waits for this. */
+    private CompletionStage<?> enqueuing = CompletableFuture.completedFuture(null);
+
     private @Nullable QueuedKey queuedKey;
     private final List<LocalKvClient.OpenWatch> watches = new ArrayList<>();
     /** Number of checks so far. Events from watches that were opened before the last check are ignored. */
@@ -83,7 +87,7 @@ final class AcquisitionAttempt {
 
     private void enqueue(long lease) {
         ByteString key = entry.keys().keyOf(lease);
-        store.txn(entry.keys().enqueueRequest(key, entry.value(), lease))
+        enqueuing = store.txn(entry.keys().enqueueRequest(key, entry.value(), lease))
                 .whenComplete((response, failure) -> syncContext.execute(() -> {
                     if (failure != null) {
                         fail(failure);
@@ -206,7 +210,7 @@ final class AcquisitionAttempt {
         done = true;
         closeWatches();
         if (queuedKey == null) {
-            outcome.completeExceptionally(failure);
+            enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));
         } else {
             deleteKey(queuedKey).whenComplete((deleted, ignored) -> outcome.completeExceptionally(failure));
         }

@@ -189,7 +189,6 @@ public final class LeaderObservation implements AutoCloseable {
 
     private void stop() {
         closed = true;
-
         closeWatch();
     }
 }

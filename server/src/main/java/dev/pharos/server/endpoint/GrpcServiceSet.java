@@ -80,8 +80,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 options.storage().quotaBytes().orElse(0),
                 componentOptions.memory().keyBytes());
         Future<?> unused = pools.timer().scheduleWithFixedDelay(quota::checkMemory, 1, 1, TimeUnit.SECONDS);
-        ResponseMemoryBudget responseMemory =
-                new ResponseMemoryBudget(componentOptions.memory().responseBytes());
+        ResponseMemoryBudget responseMemory = new ResponseMemoryBudget(context.callMemory());
         this.kv = new KvOperations(
                 member,
                 quota,

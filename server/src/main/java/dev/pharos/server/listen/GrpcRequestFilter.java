@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses HTTP/2 requests that aren't gRPC, with the same status, code and message as Go's gRPC server; gRPC Java would
- * send a body and other codes. Also refuses a client that doesn't read the refusals of its earlier calls. Owned by the event loop of the connection.
+ * send a body and other codes. Also refuses a client that doesn't read the refusals of its earlier calls. Owned by the
+ * event loop of the connection.
  */
 final class GrpcRequestFilter extends Http2FrameListenerDecorator {
     private static final AsciiString GRPC = AsciiString.of("application/grpc");

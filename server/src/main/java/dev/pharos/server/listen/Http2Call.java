@@ -12,6 +12,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.FastThreadLocal;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Http2Call {
     /** gRPC starts the call on the thread that passes it the headers. */
     private static final FastThreadLocal<@Nullable Http2Call> CURRENT = new FastThreadLocal<>();
+
+    private static final AttributeKey<Integer> FREE_CALL = AttributeKey.valueOf(Http2Call.class, "free");
 
     private final GrpcHttp2ConnectionHandler connection;
     private final ChannelHandlerContext ctx;
@@ -53,9 +56,17 @@ public final class Http2Call {
     /** Reports that a tenant is charged for the call. Its responses and incomplete requests then count for it, too. */
     public void admit(Tenant tenant) {
         admitted = tenant;
-        if (!tenant.isAnonymous()) {
-            ConnectionActivity.of(ctx.channel()).setTenant(tenant);
+        ConnectionActivity.of(ctx.channel()).onCall(tenant);
+    }
+
+    /** Makes this the connection's one call without a charge, unless an earlier one is still open. */
+    public boolean tryTakeFreeCall() {
+        Integer earlier = ctx.channel().attr(FREE_CALL).get();
+        if (earlier != null && connection.connection().stream(earlier) != null) {
+            return false;
         }
+        ctx.channel().attr(FREE_CALL).set(streamId);
+        return true;
     }
 
     boolean isAdmitted() {

@@ -1,6 +1,4 @@
 package dev.pharos.server.listen;
-import java.util.Objects;
-import java.util.Comparator;
 
 import dev.pharos.server.receive.ReceiveAccount;
 import dev.pharos.server.receive.ReceiveBudget;
@@ -21,7 +19,9 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,7 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
     private long heldBytes;
     private long reportedBytes;
     private boolean isReportScheduled;
- private boolean isRefusing;
+    private boolean isRefusing;
 
     private InboundMessageLimiter(GrpcHttp2ConnectionHandler grpc, ListenOptions options, Set<String> streamingPaths) {
         super(grpc.decoder().frameListener());
@@ -326,7 +326,9 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         if (message != null) {
             message.buffered.release();
             heldBytes -= message.countedBytes;
-            if (account != null && !isRefusing) { account.setHeldBytes(heldBytes); }
+            if (account != null && !isRefusing) {
+                account.setHeldBytes(heldBytes);
+            }
         }
     }
 

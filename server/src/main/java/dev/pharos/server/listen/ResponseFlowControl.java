@@ -1,5 +1,6 @@
 package dev.pharos.server.listen;
 
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.ForwardingServerCall;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * completely into native memory before it sends the first byte, and keeps it until the client has read the last one.
  */
 final class ResponseFlowControl {
-    /** Shorter responses never wait for memory. The limit of open calls bounds them. */
-    private static final int SHORT_BYTES = 4096;
-
     private static final MethodDescriptor.Marshaller<InputStream> STREAM_MARSHALLER =
             new MethodDescriptor.Marshaller<>() {
                 @Override
@@ -126,7 +124,7 @@ final class ResponseFlowControl {
             int bytes = length(response);
             Account account = memory;
             if (account != null && http2 != null) {
-                if (bytes <= SHORT_BYTES) {
+                if (bytes <= ResponseMemoryBudget.UNCOUNTED_BYTES) {
                     account.charge(bytes);
                 } else if (bytes > ResponseChunkReader.CHUNK_BYTES || !account.tryCharge(bytes)) {
                     ChunkedResponseWriter writer =

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Limits for responses that clients read slowly and for calls whose refusals they have not read. All listeners of a server share one
- * instance. Thread-safe.
+ * Limits for responses that clients read slowly and for calls whose refusals they have not read. All listeners of a
+ * server share one instance. Thread-safe.
  */
 public final class ResponseLimits {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -28,11 +28,12 @@ public final class ResponseLimits {
      *     cancelled
      */
     public ResponseLimits(FairExecutor worker, long memoryBytes, Duration timeout) {
-
         this(worker, memoryBytes, timeout, Runtime.getRuntime().maxMemory() / 16);
     }
 
-    /** @param refusalBytes heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES} */
+    /**
+     * @param refusalBytes heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
+     */
     ResponseLimits(FairExecutor worker, long memoryBytes, Duration timeout, long refusalBytes) {
         this.worker = worker;
         this.refusalMemory = new FairBudget(refusalBytes);

@@ -13,7 +13,11 @@ public final class SecurityMetrics {
 
     public final LabelledMetric<Counter> lostAuditRecords;
 
+    public final Counter shareRefusals;
+
     SecurityMetrics(MetricRegistry registry) {
+        shareRefusals = registry.counter(
+                "pharos_share_refusals_total", "Calls, watches and responses that their tenant had no memory for.");
         lostAuditRecords =
                 registry.counters("pharos_audit_records_lost_total", "Audit records that were not written.", "file");
         certificateExpiry = registry.gauges(

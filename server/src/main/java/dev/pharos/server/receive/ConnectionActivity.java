@@ -12,6 +12,8 @@ import io.netty.util.AttributeKey;
 public final class ConnectionActivity {
     private static final AttributeKey<ConnectionActivity> KEY = AttributeKey.valueOf(ConnectionActivity.class, "own");
 
+    private static final Tenant STRANGERS = new Tenant(Tenant.Kind.ANONYMOUS, "");
+
     private volatile long lastNanos = System.nanoTime();
     private volatile boolean isServing;
 
@@ -50,7 +52,12 @@ public final class ConnectionActivity {
         return tenant;
     }
 
-    public void setTenant(Tenant caller) {
-        tenant = caller;
+    /** Connections that have never had a user count as one tenant, whatever their addresses are. */
+    public void onCall(Tenant caller) {
+        if (!caller.isAnonymous()) {
+            tenant = caller;
+        } else if (tenant.kind() != Tenant.Kind.USER) {
+            tenant = STRANGERS;
+        }
     }
 }

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Limits the memory that all connections together use for incomplete messages. When it is exceeded, the largest connections
- * of the tenants that buffer the most are refused, so that the others can continue. Connections with little data are neither counted
- * nor refused. Thread-safe.
+ * Limits the memory that all connections together use for incomplete messages. When it is exceeded, the largest
+ * connections of the tenants that buffer the most are refused, so that the others can continue. Connections with little
+ * data are neither counted nor refused. Thread-safe.
  */
 public final class ReceiveBudget {
     /** Up to this size, buffered data isn't counted. Most requests arrive in one piece and never reach it. */

@@ -14,7 +14,9 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.receive.ReceiveBudget;
 import dev.pharos.server.receive.ReceiveLimits;
 import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.budget.Tenant;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Derives the options of each component from the options of the server. */
@@ -74,8 +76,8 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
     }
 
     /** Memory for open calls; enough for a connection with two of the largest requests, whatever the heap size is. */
-    public FairBudget callBudget() {
-        return new FairBudget(Math.max(memory.callBytes(), 10L * maxMessageBytes()));
+    public FairBudget callBudget(Consumer<Tenant> onRefusal) {
+        return new FairBudget(Math.max(memory.callBytes(), 10L * maxMessageBytes()), onRefusal);
     }
 
     /** Memory for incomplete requests; enough for two of the largest requests, whatever the heap size is. */

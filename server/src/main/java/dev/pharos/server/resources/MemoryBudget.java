@@ -65,19 +65,14 @@ public record MemoryBudget(long heapBytes) {
         return Math.max(4 * MIB, heapBytes / 12);
     }
 
-    /** Data that requests may load into the heap while they run and until their responses are sent. */
-    public long responseBytes() {
-        return Math.max(16 * MIB, heapBytes / 3);
-    }
-
     /** Responses of the v2 API that clients haven't read yet. */
     public long v2ResponseBytes() {
         return Math.max(16 * MIB, heapBytes / 8);
     }
 
-    /** Open calls with their requests and watchers. */
+    /** Open calls with their requests, watchers and responses. One tenant gets about a third of the heap. */
     long callBytes() {
-        return heapBytes / 8 * 3;
+        return heapBytes / 32 * 17;
     }
 
     /** Incomplete requests on all client connections together. */

@@ -7,7 +7,6 @@ import dev.pharos.server.auth.Authenticator;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.listen.Http2Call;
 import dev.pharos.server.logging.AuditLog;
-import dev.pharos.server.logging.LogThrottle;
 import dev.pharos.server.rpc.message.EncodedMessage;
 import dev.pharos.wire.budget.ChargedCall;
 import dev.pharos.wire.budget.ChargedCall.Transport;
@@ -18,6 +17,7 @@ import dev.pharos.wire.error.EtcdError;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * request, it catches up with the leader and checks once more.
  */
 public final class AuthInterceptor implements ServerInterceptor {
-    private static final System.Logger LOG = System.getLogger(AuthInterceptor.class.getName());
+    private static final int MAX_FREE_TOKEN_CHARS = 1024;
 
     private static final Set<EtcdError> LAG_ERRORS =
             Set.of(EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
@@ -59,7 +59,6 @@ public final class AuthInterceptor implements ServerInterceptor {
     private final @Nullable AuditLog auditLog;
     private final AccessRules rules;
     private final ChargedCall.Budgets budgets;
-    private final LogThrottle overdrafts = new LogThrottle();
 
     /**
      * What calls may use.
@@ -107,8 +106,8 @@ public final class AuthInterceptor implements ServerInterceptor {
         ChargedCall<Q, A> charged = new ChargedCall<>(
                 call, tenant, budgets, http2 == null ? new Transport(call, loop, null) : http2.transport());
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit);
-        if (!charged.tryAdmit(headers)) {
-            refuseOverdraft(authorized);
+        if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(method, credentials, http2))) {
+            authorized.refuse(authorized.overdrawn());
             return new ServerCall.Listener<>() {};
         }
         if (http2 != null) {
@@ -127,16 +126,15 @@ public final class AuthInterceptor implements ServerInterceptor {
         }
     }
 
-    private void refuseOverdraft(AuthorizedCall<?, ?> call) {
-        long count = overdrafts.eventsToLog();
-        if (count > 0) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "refused calls that exceed a share of the memory: {0} calls, the last one of {1}",
-                    count,
-                    call.charged().account().tenant());
-        }
-        call.refuse(call.overdrawn());
+    /**
+     * Each connection may make one unary call at a time without a charge, so that strangers that fill the anonymous
+     * share keep nobody from logging in. A call of the gateway has a connection to itself.
+     */
+    private static boolean isFree(
+            MethodDescriptor<?, ?> method, ClientCredentials credentials, @Nullable Http2Call http2) {
+        return method.getType() == MethodType.UNARY
+                && credentials.token().length() <= MAX_FREE_TOKEN_CHARS
+                && (http2 == null || http2.tryTakeFreeCall());
     }
 
     /** Passes the allowed requests on. The service sees a refused call as a cancelled one. */
@@ -182,7 +180,7 @@ public final class AuthInterceptor implements ServerInterceptor {
                 }
                 identifyAgain();
                 if (!call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
-                    refuseOverdraft(call);
+                    call.refuse(call.overdrawn());
                     return;
                 }
                 Optional<RequestRejectedException> refusal = call.authorize(request);

@@ -9,6 +9,7 @@ import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.auth.UserPermissions;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.server.auth.ClientCredentials;
 import dev.pharos.server.rpc.AccessRules.AccessRule;
 import dev.pharos.wire.budget.ChargedCall;
@@ -44,9 +45,6 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
 
     /** What the objects of a list take for each of its bytes. */
     private static final int RESPONSE_WEIGHT = 4;
-
-    /** Shorter responses leave the heap at once. */
-    private static final int UNCOUNTED_BYTES = 4096;
 
     private final ChargedCall<Q, A> charged;
     private final MemberContext member;
@@ -157,7 +155,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
                 || response instanceof TxnResponse
                 || response instanceof LockResponse
                 || response instanceof CampaignResponse
-                || response.getSerializedSize() <= UNCOUNTED_BYTES
+                || response.getSerializedSize() <= ResponseMemoryBudget.UNCOUNTED_BYTES
                 || charged.account().tryCharge((long) RESPONSE_WEIGHT * response.getSerializedSize());
     }
 

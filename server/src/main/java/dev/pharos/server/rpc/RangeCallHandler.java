@@ -10,6 +10,7 @@ import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.OperationListener.Read;
 import dev.pharos.kvstore.operations.ReadCost;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.kvstore.validation.RequestValidator;
@@ -39,9 +40,6 @@ public final class RangeCallHandler {
     private static final int MAX_INLINE_PAIRS = 2000;
 
     private static final long MAX_INLINE_BYTES = 1 << 20;
-
-    /** Shorter responses leave the heap at once. */
-    private static final long UNCOUNTED_BYTES = 4096;
 
     private final KvOperations kv;
     private final FairExecutor workers;
@@ -92,7 +90,7 @@ public final class RangeCallHandler {
 
     /** A response that is built stays in the heap until the client reads it. Without room, it is read again later. */
     private static boolean tryHold(long bytes, MemoryReservation reservation) {
-        if (bytes <= UNCOUNTED_BYTES) {
+        if (bytes <= ResponseMemoryBudget.UNCOUNTED_BYTES) {
             return true;
         }
         boolean hasRoom = reservation.tryAcquire(bytes);

@@ -16,6 +16,7 @@ import dev.pharos.server.v2.V2Authorizer.DeniedException;
 import dev.pharos.wire.budget.FairBudget;
 import dev.pharos.wire.budget.FairBudget.Account;
 import dev.pharos.wire.budget.FairExecutor;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Optional;
 import java.util.Set;
@@ -108,37 +109,31 @@ final class V2KeysHandler implements V2Api.Handler {
         if (event.sizeBytes() <= ReceiveBudget.UNCOUNTED_BYTES) {
             return CompletableFuture.completedFuture(() -> EncodedEvent.of(event));
         }
-        return encode(event, call).thenApply(encoded -> () -> encoded);
+        return encode(event, call, call.tenant()).thenApply(encoded -> () -> encoded);
     }
 
     /**
      * Encodes an event; any thread. A short request can have a long result, so large events wait for their turn only as
      * far as there is memory for them.
      */
-    private CompletableFuture<EncodedEvent> encode(V2Event event, V2Call call) {
+    private CompletableFuture<EncodedEvent> encode(V2Event event, V2Call call, Tenant payer) {
         int bytes = event.sizeBytes();
         Supplier<EncodedEvent> encoding = () -> EncodedEvent.of(event);
         if (bytes <= ReceiveBudget.UNCOUNTED_BYTES) {
             return CompletableFuture.completedFuture(encoding.get());
         }
-        Account account = memory.open(call.tenant());
+        Account account = memory.open(payer);
         if (!account.tryCharge(2L * bytes)) {
-            return CompletableFuture.failedFuture(responseDropped());
+            return CompletableFuture.failedFuture(RequestRejectedException.responseDropped());
         }
         try {
             Executor loop = call.exchange().executor();
-            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers.of(call.tenant()) : loop)
+            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers.of(payer) : loop)
                     .whenCompleteAsync((encoded, failure) -> account.close(), loop);
         } catch (RejectedExecutionException overloaded) {
             account.close();
-            return CompletableFuture.failedFuture(responseDropped());
+            return CompletableFuture.failedFuture(RequestRejectedException.responseDropped());
         }
-    }
-
-    /** A timeout tells clients that the outcome is unknown, so they don't simply repeat the write. */
-    private static RequestRejectedException responseDropped() {
-        return new RequestRejectedException(
-                EtcdError.TIMEOUT, "the write was applied, but too many large responses are waiting to send this one");
     }
 
     private void setIndexes(V2Call call, long storeIndex) {
@@ -317,7 +312,7 @@ final class V2KeysHandler implements V2Api.Handler {
             if (shared == null
                     || shared.index() != event.index()
                     || shared.result().isCompletedExceptionally()) {
-                shared = new SharedEncoding(event.index(), encode(event, call));
+                shared = new SharedEncoding(event.index(), encode(event, call, Tenant.SERVER));
                 lastEncoded = shared;
             }
             Future<?> unused = shared.result()

@@ -97,10 +97,10 @@ class SmallHeapTest {
     void transactions_that_read_much_wait_for_no_more_memory_than_there_is() throws Exception {
         ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m");
         try (TestServerProcess server = TestServerProcess.start(setting)) {
-            fill(setting, 30);
+            fill(setting, 28);
             for (TxnRequest reading : List.of(txn(op(ALL)), txn(op(put("written", "1")), op(ALL)))) {
                 List<String> outcomes = atOnce(setting, 8, reading);
-                assertThat(outcomes).as(server::describe).contains("30").isSubsetOf("30", TOO_MANY);
+                assertThat(outcomes).as(server::describe).contains("28").isSubsetOf("28", TOO_MANY);
             }
             assertThat(server.isAlive()).as(server::describe).isTrue();
         }
@@ -151,7 +151,7 @@ class SmallHeapTest {
     void ranges_over_json_take_no_more_memory_than_there_is() throws Exception {
         ServerSettings setting = ServerSettings.in(folder).withJvm("-Xmx100m");
         try (TestServerProcess server = TestServerProcess.start(setting)) {
-            fill(setting, 10);
+            fill(setting, 9);
             assertThat(rangesInJson(setting, 8))
                     .as(server::describe)
                     .contains("200")

@@ -31,8 +31,8 @@ final class CallFlood implements AutoCloseable {
     private final AtomicInteger endedCalls = new AtomicInteger();
 
     /** @param token empty for none */
-    CallFlood(String endpoint, String source, String token) {
-        this.port = Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
+    CallFlood(int port, String source, String token) {
+        this.port = port;
         this.source = source;
         this.token = token;
     }

@@ -11,7 +11,9 @@ import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.testkit.proxy.ServerProxy;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.health.v1.HealthGrpc;
@@ -85,7 +87,7 @@ class TenantIsolationTest {
         server = TestServerProcess.start(ServerSettings.in(own)
                 .withJvm("-XX:+ExitOnOutOfMemoryError")
                 .withFlags("--bcrypt-cost=4", "--unsafe-no-fsync", "--auth-token-ttl=3600"));
-        String endpoint = memberEndpoint();
+        String endpoint = "127.0.0.1:" + server.setting().ports().client();
         direct = Connection.to(endpoint);
         root = UserClient.anonymous(direct).enableAuth();
         root.addUser("greedy", "permType: READWRITE key: 'app/' range_end: 'app0'");
@@ -195,7 +197,7 @@ class TenantIsolationTest {
         String what = "%s, %d bytes, %s"
                 .formatted(method, request.getSerializedSize(), token.isEmpty() ? "anonymous" : "user");
         long index = raftIndex();
-        try (CallFlood probe = new CallFlood(memberEndpoint(), source, token)) {
+        try (CallFlood probe = new CallFlood(server.setting().ports().client(), source, token)) {
             probe.open(method, request, PROBE_CALLS, 1);
             long indexAfterProbe = raftIndex();
             if (token.isEmpty()) {
@@ -206,18 +208,16 @@ class TenantIsolationTest {
                 return;
             }
         }
-        try (CallFlood flood = new CallFlood(proxy.endpoint(), source, token)) {
+        try (CallFlood flood = new CallFlood(proxy.port(), source, token)) {
             for (int i = 0; i < CONNECTIONS; i++) {
                 flood.open(method, request, calls, repeats);
             }
-            assertThat(server.isAlive()).as(() -> what + ": " + server.describe()).isTrue();
+            assertThat(server.isAlive())
+                    .as(() -> what + ": " + server.describe())
+                    .isTrue();
             changeWatchedKey();
             assertServed(what);
         }
-    }
-
-    private static String memberEndpoint() {
-        return "127.0.0.1:" + server.setting().ports().client();
     }
 
     /** A linearizable read comes first, so that the calls from before have been decided. */
@@ -236,6 +236,44 @@ class TenantIsolationTest {
                         modest.outcome("Lock", "name: 'own/lock' lease: 3")))
                 .as(() -> "another user during " + during + ": " + server.describe())
                 .containsOnly("OK");
+    }
+
+    @Test
+    void reads_that_are_larger_than_the_store_suggests_harm_only_their_sender() throws IOException {
+        String large = "value: '" + FILLING.toStringUtf8() + "'";
+        for (int i = 0; i < 10; i++) {
+            root.call("Put", "key: 'app/few/z" + i + "' " + large);
+        }
+        for (int i = 0; i < 2000; i++) {
+            root.call("Put", "key: 'app/few/" + i + "'");
+        }
+        String few = "key: 'app/few/' range_end: 'app/few0'";
+        long revision =
+                ((RangeResponse) root.call("Range", "key: 'none'")).getHeader().getRevision();
+        String range = "etcdserverpb.KV/Range";
+        flood(range, greedy.token(), UserClient.request("Range", few + " limit: 10 sort_order: DESCEND"), 20, 1);
+
+        root.call("DeleteRange", few);
+        flood(
+                range,
+                greedy.token(),
+                UserClient.request("Range", few + " sort_order: DESCEND revision: " + revision),
+                20,
+                1);
+
+        String putAndGet =
+                "success {request_put {key: 'app/new' " + large + "}} success {request_range {key: 'app/new'}}";
+        flood("etcdserverpb.KV/Txn", greedy.token(), UserClient.request("Txn", putAndGet), LARGE_CALLS, 1);
+    }
+
+    @Test
+    void strangers_with_many_idle_calls_keep_nobody_from_logging_in() throws IOException {
+        try (CallFlood flood = new CallFlood(proxy.port(), source, "")) {
+            for (int i = 0; i < 400; i++) {
+                flood.open("etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), i < 10 ? 2000 : 4, 1);
+            }
+            assertServed("idle calls");
+        }
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,7 +36,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** The buffer and the objects of a response that waits to be sent. */
     private static final int RESPONSE_OVERHEAD_BYTES = 1024;
 
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+    /** How long a stream must have waited before it can be reset, in checks, most of which are a second apart. */
+    private static final int STALLED_CHECKS = 36;
+
     private static final Context.Key<Account> ACCOUNT = Context.key("account");
 
     /**
@@ -61,6 +62,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             ScheduledExecutorService loop,
             @Nullable Runnable reset) {}
 
+    /** Unary calls count as another connection, so that they go on when the streams of a proxy fill its share. */
+    private record UnaryCalls(Object connection) {}
+
     private final Budgets budgets;
     private final Transport transport;
     private final Account memory;
@@ -81,8 +85,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.budgets = budgets;
         this.transport = transport;
         boolean isUnary = call.getMethodDescriptor().getType().serverSendsOneMessage();
-        // Unary calls count as another connection, so that they go on when the streams of a proxy fill its share.
-        this.memory = budgets.calls().open(tenant, isUnary ? List.of(transport.connection()) : transport.connection());
+
+        this.memory =
+                budgets.calls().open(tenant, isUnary ? new UnaryCalls(transport.connection()) : transport.connection());
         this.stream = isUnary ? null : new ResponseStream();
     }
 
@@ -213,8 +218,9 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private @Nullable Future<?> nextCheck;
         private long unsentBytes;
         private long chargedBytes;
-        private long unsentSinceNanos;
+        private int stalledChecks;
         private boolean isAwaited = true;
+        private boolean isEnded;
 
         ResponseStream() {
             setOnReadyThreshold(1);
@@ -228,7 +234,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         void add(long bytes) {
             if (chargedBytes == 0) {
-                unsentSinceNanos = System.nanoTime();
+                stalledChecks = 0;
             }
             unsentBytes += bytes;
             chargedBytes += bytes + RESPONSE_OVERHEAD_BYTES;
@@ -273,7 +279,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         /** Other streams make room without telling this one, so it polls while it waits. */
         private void scheduleCheck() {
-            if (nextCheck == null && !isClosed && !transport.loop().isShutdown()) {
+            if (nextCheck == null && !isEnded && !transport.loop().isShutdown()) {
                 nextCheck = transport
                         .loop()
                         .schedule(this::check, backoff.nextDelay().toNanos(), TimeUnit.NANOSECONDS);
@@ -288,8 +294,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
                 if (hasBecomeReady()) {
                     next = service::onReady;
                 } else if (chargedBytes > 0) {
-                    boolean isStalled = System.nanoTime() - unsentSinceNanos > STALL_TIMEOUT.toNanos();
-                    next = isStalled && unsent.isOverdrawn() ? transport.reset() : null;
+                    next = ++stalledChecks >= STALLED_CHECKS && unsent.isOverdrawn() ? transport.reset() : null;
                     scheduleCheck();
                 }
             }
@@ -299,6 +304,7 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
 
         void end() {
+            isEnded = true;
             unsent.close();
             if (nextCheck != null) {
                 nextCheck.cancel(false);

@@ -2,6 +2,7 @@ package dev.pharos.wire.budget;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,15 @@ public final class FairBudget {
     /** Guarded by {@code this}, like all shares and accounts. */
     private final Share root;
 
+    private final Consumer<Tenant> onRefusal;
+
     public FairBudget(long capacityBytes) {
+        this(capacityBytes, tenant -> {});
+    }
+
+    /** @param onRefusal is told of each charge that is refused; must not block */
+    public FairBudget(long capacityBytes, Consumer<Tenant> onRefusal) {
+        this.onRefusal = onRefusal;
         this.root = new Share(null, this, capacityBytes);
     }
 
@@ -41,6 +50,16 @@ public final class FairBudget {
 
     public long capacityBytes() {
         return root.maxBytes;
+    }
+
+    /** Returns the largest single charge of a connection, while nothing else is charged. */
+    public long maxChargeBytes() {
+        long share = withoutReserve(root.maxBytes) / 4 * 3;
+        return withoutReserve(share);
+    }
+
+    private static long withoutReserve(long bytes) {
+        return bytes - bytes / RESERVE_DIVISOR;
     }
 
     public synchronized long usedBytes() {
@@ -70,12 +89,16 @@ public final class FairBudget {
                 return maxBytes;
             }
             long pool = parent.limit(false);
-            long left = pool - pool / RESERVE_DIVISOR - (parent.heldBytes - heldBytes);
+            long left = withoutReserve(pool) - (parent.heldBytes - heldBytes);
             return Math.min(maxBytes, Math.max(pool / SMALL_DIVISOR, isFirstCharge ? left : left - left / 4));
         }
 
         boolean hasRoom(long bytes) {
             return heldBytes + bytes <= limit(heldBytes == 0) && (parent == null || parent.hasRoom(bytes));
+        }
+
+        boolean isOverdrawn() {
+            return parent != null && (heldBytes > limit(false) || parent.isOverdrawn());
         }
 
         void add(long bytes) {
@@ -129,11 +152,15 @@ public final class FairBudget {
 
         /** Charges some bytes if the share has room for them. */
         public boolean tryCharge(long bytes) {
+            boolean hasRoom;
             synchronized (FairBudget.this) {
-                boolean hasRoom = isClosed || share().hasRoom(bytes);
+                hasRoom = isClosed || share().hasRoom(bytes);
                 add(hasRoom ? bytes : 0);
-                return hasRoom;
             }
+            if (!hasRoom) {
+                onRefusal.accept(tenant);
+            }
+            return hasRoom;
         }
 
         /** Charges for something that exists already, also beyond the share. */
@@ -147,9 +174,13 @@ public final class FairBudget {
             charge(-bytes);
         }
 
-        /** Whether the tenant or the connection holds more than its share. */
+        /** Whether the tenant or the connection holds more than its share. What others overdraw doesn't count. */
         public boolean isOverdrawn() {
-            return !tryCharge(0);
+            synchronized (FairBudget.this) {
+                boolean isOverdrawn = share().isOverdrawn();
+                add(0);
+                return isOverdrawn;
+            }
         }
 
         /** Charges another tenant with all that the account holds, now and later. */

@@ -5,11 +5,13 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import dev.pharos.wire.error.EtcdError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -64,8 +66,7 @@ public final class FieldCount {
     }
 
     private static long objects(Message message) {
-        // Each unknown field has a table of its own, and may be two bytes long.
-        long count = 2 + 3L * message.getUnknownFields().getSerializedSize();
+        long count = 2 + objects(message.getUnknownFields());
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             boolean isMessage = field.getJavaType() == JavaType.MESSAGE;
             if (field.isRepeated()) {
@@ -74,6 +75,24 @@ public final class FieldCount {
                 }
             } else if (isMessage && message.hasField(field)) {
                 count += objects((Message) message.getField(field));
+            }
+        }
+        return count;
+    }
+
+    /** Each unknown field has a table of its own. */
+    private static long objects(UnknownFieldSet unknown) {
+        long count = 0;
+        for (UnknownFieldSet.Field field : unknown.getSerializedSize() == 0
+                ? List.<UnknownFieldSet.Field>of()
+                : unknown.asMap().values()) {
+            count += 5L
+                    + field.getVarintList().size()
+                    + field.getFixed32List().size()
+                    + field.getFixed64List().size()
+                    + field.getLengthDelimitedList().size();
+            for (UnknownFieldSet group : field.getGroupList()) {
+                count += 2 + objects(group);
             }
         }
         return count;

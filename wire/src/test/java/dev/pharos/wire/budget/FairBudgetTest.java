@@ -75,7 +75,8 @@ class FairBudgetTest {
     @Test
     void closing_an_account_releases_everything_once() {
         Account account = budget.open(user("a"), 1);
-        account.charge(CAPACITY);
+        account.charge(2L * CAPACITY);
+        assertThat(budget.open(user("b"), 1).isOverdrawn()).isFalse();
         assertThat(budget.open(user("a"), 2).isOverdrawn()).isTrue();
 
         account.close();

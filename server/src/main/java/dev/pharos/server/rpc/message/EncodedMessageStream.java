@@ -67,8 +67,10 @@ final class EncodedMessageStream extends InputStream implements KnownLength, Dra
     @Override
     public void close() {
         message.close();
-        if (buffer != null && buffer.bytes.refCnt() > 0) {
+        remaining = 0;
+        if (buffer != null) {
             buffer.bytes.release();
+            buffer = null;
         }
     }
 
