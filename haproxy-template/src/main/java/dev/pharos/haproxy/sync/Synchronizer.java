@@ -164,8 +164,8 @@ public final class Synchronizer {
         if (before.isEmpty() || !pipeline.target().isThere()) {
             return false;
         }
-        Map<Bind, String> found =
-                ports.find(before.get(0).text(), wanted.files().get(0).text(), System.nanoTime());
+        Map<Bind, String> found = ports.findBeforeReload(
+                before.get(0).text(), wanted.files().get(0).text(), System.nanoTime());
         pipeline.renderer().setUnavailablePorts(found);
         return !found.equals(known);
     }
@@ -286,7 +286,8 @@ public final class Synchronizer {
         }
         running = List.of();
         String bound = runsOn && !before.isEmpty() ? before.get(0).text() : "";
-        Map<Bind, String> unavailable = ports.find(bound, wanted.get(0).text(), System.nanoTime());
+        Map<Bind, String> unavailable = ports.findAfterFailure(
+                bound, wanted.get(0).text(), String.join("; ", applyResult.troubles()), System.nanoTime());
         // The next round leaves out ports that only a service has asked for.
         pipeline.renderer().setUnavailablePorts(unavailable);
         List<String> reasons = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Finds addresses that HAProxy can't bind, because another program uses them or this machine doesn't have them.
@@ -25,6 +26,9 @@ import java.util.Set;
  */
 final class UnavailablePorts {
     static final Duration GUESS = Duration.ofMinutes(10);
+
+    /** The reason for an address that only HAProxy has failed to bind. It also expires after {@link #GUESS}. */
+    private static final String NAMED = "HAProxy could not bind it";
 
     private final boolean isChild;
     private final String inUse = inUse();
@@ -56,11 +60,37 @@ final class UnavailablePorts {
     }
 
     /**
-     * Finds the addresses that may have caused a failure.
+     * Finds the addresses that may have caused a failure. One that HAProxy's own address makes look used counts, too:
+     * another program may hide behind that.
      *
      * @param running the configuration whose addresses HAProxy has bound; empty if it isn't running
+     * @param complaint what HAProxy has said about the failure
      */
-    Map<Bind, String> find(String running, String wanted, long now) {
+    Map<Bind, String> findAfterFailure(String running, String wanted, String complaint, long now) {
+        // If HAProxy isn't running for another reason, a missing permission of this program says nothing about HAProxy.
+        return find(
+                running,
+                wanted,
+                now,
+                bind -> obstacle(bind)
+                        .filter(reason -> isChild || !running.isEmpty() || reason.equals(inUse))
+                        .or(() -> Optional.of(NAMED)
+                                .filter(reason ->
+                                        complaint.contains(bind.section().label() + ": cannot bind"))));
+    }
+
+    /** Finds the addresses that would make a reload fail. */
+    Map<Bind, String> findBeforeReload(String running, String wanted, long now) {
+        List<Bind> bound = HaproxyConfig.of(running).binds();
+        return find(running, wanted, now, bind -> {
+            // HAProxy itself makes the addresses that it has look used. That is no excuse for a port that has failed.
+            boolean isOwn = bound.stream().anyMatch(bind::overlaps)
+                    && known.keySet().stream().noneMatch(failed -> failed.firstPort() == bind.firstPort());
+            return obstacle(bind).filter(reason -> !(isOwn && reason.equals(inUse)));
+        });
+    }
+
+    private Map<Bind, String> find(String running, String wanted, long now, Function<Bind, Optional<String>> check) {
         areFreeAgain(now);
         Map<Bind, String> found = new LinkedHashMap<>(known);
         Set<String> passed = new HashSet<>();
@@ -68,14 +98,7 @@ final class UnavailablePorts {
         List<Bind> bound = HaproxyConfig.of(running).binds();
         for (Bind bind : HaproxyConfig.of(wanted).binds()) {
             if (passed.add(bind.address()) && bound.stream().noneMatch(bind::isSameAs)) {
-                // HAProxy itself makes the addresses that it has look used.
-                boolean isOwn = bound.stream().anyMatch(bind::overlaps);
-                // If HAProxy isn't running for another reason, a missing permission of this program says nothing about
-                // HAProxy.
-                obstacle(bind)
-                        .filter(reason -> !(isOwn && reason.equals(inUse)))
-                        .filter(reason -> isChild || !running.isEmpty() || reason.equals(inUse))
-                        .ifPresent(reason -> found.put(bind, reason));
+                check.apply(bind).ifPresent(reason -> found.put(bind, reason));
             }
         }
         guessedAt = found.size() > known.size() ? now : guessedAt;
@@ -90,10 +113,12 @@ final class UnavailablePorts {
 
     /** Returns whether HAProxy may be able to bind one of the addresses again, and forgets those. */
     boolean areFreeAgain(long now) {
-        boolean isOver = !isChild && now - guessedAt >= GUESS.toNanos();
+        boolean isOver = now - guessedAt >= GUESS.toNanos();
         Map<Bind, String> left = new LinkedHashMap<>(known);
-        boolean areFree =
-                left.keySet().removeIf(bind -> isOver || obstacle(bind).isEmpty());
+        boolean areFree = left.keySet()
+                .removeIf(bind -> NAMED.equals(known.get(bind))
+                        ? isOver
+                        : (isOver && !isChild) || obstacle(bind).isEmpty());
         known = left;
         return areFree;
     }

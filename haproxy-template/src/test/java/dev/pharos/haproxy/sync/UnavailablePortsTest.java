@@ -17,22 +17,22 @@ final class UnavailablePortsTest {
     @Test
     void ports_that_an_external_haproxy_may_be_able_to_bind_are_retried_later() {
         UnavailablePorts ports = new UnavailablePorts(false);
-        assertThat(ports.find(RUNNING, ELSEWHERE, 5)).hasSize(1);
+        assertThat(ports.findAfterFailure(RUNNING, ELSEWHERE, "", 5)).hasSize(1);
         assertThat(ports.areFreeAgain(GUESS)).isFalse();
         assertThat(ports.areFreeAgain(GUESS + 5)).isTrue();
         assertThat(ports.known()).isEmpty();
         // The update has failed again.
-        assertThat(ports.find(RUNNING, ELSEWHERE, GUESS + 6)).hasSize(1);
+        assertThat(ports.findAfterFailure(RUNNING, ELSEWHERE, "", GUESS + 6)).hasSize(1);
         assertThat(ports.areFreeAgain(GUESS + 7)).isFalse();
     }
 
     @Test
     void a_stopped_external_haproxy_lacks_only_ports_that_are_in_use() throws IOException {
         UnavailablePorts ports = new UnavailablePorts(false);
-        assertThat(ports.find("", ELSEWHERE, 0)).isEmpty();
+        assertThat(ports.findAfterFailure("", ELSEWHERE, "", 0)).isEmpty();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String inUse = "frontend b\n  bind 127.0.0.1:" + taken.getLocalPort() + "\n";
-            assertThat(ports.find("", ELSEWHERE + inUse, 0).keySet())
+            assertThat(ports.findAfterFailure("", ELSEWHERE + inUse, "", 0).keySet())
                     .extracting(bind -> bind.section().name())
                     .containsExactly("b");
         }
@@ -42,7 +42,32 @@ final class UnavailablePortsTest {
     @Test
     void ports_that_this_process_cannot_bind_are_unavailable_to_its_child_haproxy() {
         UnavailablePorts ports = new UnavailablePorts(true);
-        assertThat(ports.find("", ELSEWHERE, 0)).hasSize(1);
+        assertThat(ports.findAfterFailure("", ELSEWHERE, "", 0)).hasSize(1);
         assertThat(ports.areFreeAgain(2 * GUESS)).isFalse();
+    }
+
+    @Test
+    void a_port_of_haproxy_itself_is_unavailable_in_every_spelling_once_a_reload_has_failed() throws IOException {
+        UnavailablePorts ports = new UnavailablePorts(true);
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String config = "frontend a\n  bind HOST:" + taken.getLocalPort() + "\n";
+            String running = config.replace("HOST", "127.0.0.2");
+            assertThat(ports.findBeforeReload(running, config.replace("HOST", ""), 0))
+                    .isEmpty();
+            assertThat(ports.findAfterFailure(running, config.replace("HOST", ""), "", 0))
+                    .hasSize(1);
+            assertThat(ports.findBeforeReload(running, config.replace("HOST", "[::]"), 0))
+                    .hasSize(2);
+        }
+    }
+
+    @Test
+    void a_port_that_only_haproxy_fails_to_bind_is_retried_later() {
+        UnavailablePorts ports = new UnavailablePorts(true);
+        String complaint = "[ALERT] Binding [haproxy.cfg:2] for frontend a: cannot bind socket";
+        assertThat(ports.findAfterFailure(RUNNING, "frontend a\n  bind 127.0.0.1:0\n", complaint, 0))
+                .hasSize(1);
+        assertThat(ports.areFreeAgain(1)).isFalse();
+        assertThat(ports.areFreeAgain(GUESS)).isTrue();
     }
 }

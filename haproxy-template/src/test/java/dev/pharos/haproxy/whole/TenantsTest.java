@@ -19,6 +19,8 @@ import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,6 +79,25 @@ final class TenantsTest {
             proxy.awaitServers("pay", Set.of("HTTP/1.1 503 Service Unavailable"));
             root.kv().delete("discovery/pay/instances/1");
             proxy.awaitServers("pay", Set.of("HTTP/1.1 404 Not Found"));
+        }
+    }
+
+    @Test
+    void a_service_that_widens_its_address_to_a_port_in_use_stops_no_updates() throws Exception {
+        RealHaproxy.assumeInstalled();
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
+                Client client = Client.connect(cluster.endpoint());
+                ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestWebServer web = TestWebServer.start("web");
+                TemplateProcess proxy = TemplateProcess.start(folder.resolve("home"), cluster.endpoint())) {
+            client.kv().put("discovery/orders/settings", "{\"port\":\"127.0.0.2:" + taken.getLocalPort() + "\"}");
+            client.kv().put("discovery/orders/instances/1", instance("127.0.0.1", web));
+            proxy.awaitServers("orders", Set.of("web"));
+
+            client.kv().put("discovery/orders/settings", "{\"port\":\"" + taken.getLocalPort() + "\"}");
+            client.kv().put("discovery/pay/instances/1", instance("127.0.0.1", web));
+            proxy.awaitStatus("it does not get its port");
+            proxy.awaitServers("pay", Set.of("web"));
         }
     }
 
