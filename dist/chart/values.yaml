@@ -71,9 +71,11 @@ tls:
   caFilename: ca.crt
 
 networkPolicy:
-  # Admits only the members to port 2380, and anything to the ports for clients and metrics. Policies add up, so turn
-  # this one off if you have a stricter one.
+  # Admits only the members to port 2380, and the pods of this namespace to the ports for clients and metrics. Policies
+  # add up, so turn this one off if you have a stricter one.
   enabled: true
+  # Who else may reach the ports for clients and metrics, as entries of a NetworkPolicy's "from".
+  clientsFrom: []
 
 snapshots:
   enabled: false

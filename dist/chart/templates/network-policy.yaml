@@ -11,6 +11,11 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: 2379}, {port: 2381}]
+      from:
+        - podSelector: {}
+        {{- with dig "clientsFrom" list (.Values.networkPolicy | default dict) }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     - ports: [{port: 2380}]
       from:
         - podSelector:

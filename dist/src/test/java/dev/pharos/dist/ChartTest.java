@@ -69,6 +69,16 @@ class ChartTest {
     }
 
     @Test
+    void only_the_own_namespace_reaches_the_client_port_unless_the_values_name_others()
+            throws IOException, InterruptedException {
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS))
+                .containsSubsequence("{port: 2381}]", "from:", "- podSelector: {}", "[{port: 2380}]");
+        String others = "--set=networkPolicy.clientsFrom[0].ipBlock.cidr=10.0.0.0/8";
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, others))
+                .containsSubsequence("{port: 2381}]", "- podSelector: {}", "cidr: 10.0.0.0/8", "[{port: 2380}]");
+    }
+
+    @Test
     void no_job_passes_the_password_as_an_argument() throws IOException, InterruptedException {
         assertThat(Packages.run("helm", "template", "chart", SECURE)).doesNotContain("password=");
     }
