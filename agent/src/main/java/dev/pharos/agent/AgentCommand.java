@@ -109,7 +109,7 @@ interface AgentCommand {
             endpoint.advertisedUrl = EndpointFlags.given(endpoint.advertisedUrl).orElse(address);
             AgentLifecycle parts = new AgentLifecycle();
             parts.start(() -> {
-                parts.openEndpoint(endpoint, address, cluster.connect(cluster.members.urls()), dataDir);
+                parts.openEndpoint(endpoint, address, cluster.connectForProxy(cluster.members.urls()), dataDir);
                 AgentLifecycle.LOG.log(System.Logger.Level.INFO, "started gRPC proxy at {0}", address);
             });
             return parts;

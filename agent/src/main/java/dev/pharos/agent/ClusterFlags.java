@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
 import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.dns.SrvRecord;
 import dev.pharos.wire.dns.SrvResolver;
 import dev.pharos.wire.dns.SrvResolver.SrvLookupException;
@@ -97,16 +98,30 @@ final class ClusterFlags {
                 .environment(settings)
                 .keepAlive(pingInterval, pingTimeout)
                 .messageLimits(new MessageLimits(MessageLimits.defaults().maxSendBytes(), maxResponseBytes));
+        tls().ifPresent(builder::tls);
+        return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
+    }
+
+    /** Creates a client for the calls of others, which may have passwords and tokens even if the agent has no user. */
+    Client connectForProxy(String urls) {
+        if (tls().isPresent()
+                && Stream.of(urls.split(",", -1))
+                        .filter(url -> !url.isBlank())
+                        .anyMatch(url -> Endpoint.parse(url.strip()).scheme() == Endpoint.Scheme.HTTP)) {
+            throw new IllegalArgumentException("TLS options are set, but the logins of callers would be sent without"
+                    + " TLS; change http:// to https:// in --endpoints, or remove the TLS options");
+        }
+        return connect(urls);
+    }
+
+    private Optional<TlsOptions> tls() {
         TlsOptions tls = new TlsOptions(
                 setting(caCertificates, "CACERT").map(Path::of),
                 setting(certificate, "CERT").map(Path::of),
                 setting(key, "KEY").map(Path::of),
                 skipsVerification ? TlsOptions.Verification.SKIPPED : TlsOptions.Verification.CHECKED,
                 Optional.empty());
-        if (!tls.equals(TlsOptions.defaults())) {
-            builder.tls(tls);
-        }
-        return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
+        return tls.equals(TlsOptions.defaults()) ? Optional.empty() : Optional.of(tls);
     }
 
     /** The flags that say where the members are. */

@@ -231,8 +231,8 @@ final class NodeAgent {
             address = obstacle.isPresent() ? "off" : EndpointFlags.DEFAULT_ADDRESS;
         }
         if (!address.equals("off")) {
-            return Optional.of(
-                    parts.openEndpoint(options.endpoint, address, options.cluster.connect(urls), options.dataDir));
+            return Optional.of(parts.openEndpoint(
+                    options.endpoint, address, options.cluster.connectForProxy(urls), options.dataDir));
         }
         if (options.endpoint.followed != null) {
             throw new IllegalArgumentException("--follow needs the etcd endpoint; set --listen-addr to an address");

@@ -269,6 +269,14 @@ final class ProxySecurityTest {
     }
 
     @Test
+    void with_tls_options_no_login_is_relayed_to_an_http_endpoint() throws Exception {
+        issue("agent");
+        assertThatThrownBy(() -> TestProxy.start("https://127.0.0.1:1,http://127.0.0.1:2", file("cacert", "ca.crt"))
+                        .close())
+                .hasMessageContaining("the logins of callers would be sent without TLS");
+    }
+
+    @Test
     void a_self_signed_certificate_outlasts_a_restart() throws Exception {
         try (LocalCluster cluster = startCluster()) {
             TestProxy.start(cluster.endpoint(), "--auto-tls", file("data-dir", "proxy"))

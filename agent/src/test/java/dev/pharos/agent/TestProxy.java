@@ -54,7 +54,10 @@ record TestProxy(int port, int metricsPort, AgentLifecycle parts) implements Aut
         AgentLifecycle parts = new AgentLifecycle();
         try {
             parts.start(() -> parts.openEndpoint(
-                    options.endpoint, "127.0.0.1:" + port, options.cluster.connect(endpoints), options.dataDir));
+                    options.endpoint,
+                    "127.0.0.1:" + port,
+                    options.cluster.connectForProxy(endpoints),
+                    options.dataDir));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
