@@ -3,7 +3,6 @@ package dev.pharos.haproxy.registry;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
-import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
@@ -12,6 +11,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.error.CompletionCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -112,51 +113,46 @@ final class ClaimHistory implements AutoCloseable {
         if (!isKnown() || !writing.isDone()) {
             return;
         }
-        List<Change> changes = changes(services, registry);
-        if (changes.isEmpty()) {
-            return;
+        PrefixSnapshot recorded = cache.snapshot();
+        List<Txn> puts = new ArrayList<>();
+        Set<String> wanted = new HashSet<>();
+        for (Claim claim : inOrder(services, registry)) {
+            String key = key(claim);
+            String settingsKey = keys.settingsKey(claim.service());
+            Optional<KeyValue> settings = registry.get(settingsKey);
+            // Settings that only this program has retained don't exist for the others.
+            if (claim.kind() == Kind.NAME || settings.isPresent()) {
+                wanted.add(key);
+                if (recorded.get(key).isEmpty()) {
+                    Compare isCurrent = settings.map(Compare::unchanged).orElseGet(() -> Compare.absent(settingsKey));
+                    puts.add(Txn.when(Compare.absent(key), isCurrent).then(Put.of(key, "")));
+                }
+            }
         }
-        Txn all = Txn.of();
-        for (Change change : changes.subList(0, Math.min(MAX_AT_ONCE, changes.size()))) {
-            // Each change has its own conditions, so that a service that keeps writing doesn't hold up the others.
-            String settings = keys.settingsKey(change.service());
-            Compare isCurrent =
-                    registry.get(settings).map(Compare::unchanged).orElseGet(() -> Compare.absent(settings));
-            all = all.then(Txn.when(change.condition(), isCurrent).then(change.operation()));
-        }
-        writing = client.kv().async().commit(all).whenComplete((done, failure) -> {
+        // A service can't keep a claim that it has dropped: deletes come first, and don't depend on its keys. A claim
+        // that is newer than the snapshot may be for settings that this program hasn't seen yet.
+        List<Txn> deletes = recorded.keyValues().stream()
+                .filter(pair -> !wanted.contains(pair.key().toUtf8()) && pair.modRevision() <= registry.revision())
+                .map(pair -> Txn.when(Compare.unchanged(pair))
+                        .then(Delete.key(pair.key().toUtf8())))
+                .toList();
+        writing = commit(deletes).thenCompose(deleted -> commit(puts)).whenComplete((done, failure) -> {
             if (failure != null) {
-                logFailure(failure);
+                logFailure(CompletionCause.of(failure));
             }
         });
     }
 
-    private record Change(String service, Compare condition, Operation operation) {}
-
-    private List<Change> changes(Map<String, ServiceSnapshot> services, PrefixSnapshot registry) {
-        PrefixSnapshot recorded = cache.snapshot();
-        List<Change> changes = new ArrayList<>();
-        Set<String> wanted = new HashSet<>();
-        for (Claim claim : inOrder(services, registry)) {
-            String key = key(claim);
-            // Settings that only this program has retained don't exist for the others.
-            if (claim.kind() == Kind.NAME
-                    || registry.get(keys.settingsKey(claim.service())).isPresent()) {
-                wanted.add(key);
-                if (recorded.get(key).isEmpty()) {
-                    changes.add(new Change(claim.service(), Compare.absent(key), Put.of(key, "")));
-                }
-            }
+    /** Each change has its own conditions, so that a service that keeps writing doesn't hold up the others. */
+    private CompletableFuture<?> commit(List<Txn> changes) {
+        if (changes.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
         }
-        for (KeyValue pair : recorded.keyValues()) {
-            String key = pair.key().toUtf8();
-            int end = key.indexOf('/', folder().length());
-            if (!wanted.contains(key) && end > folder().length()) {
-                String service = key.substring(folder().length(), end);
-                changes.add(new Change(service, Compare.unchanged(pair), Delete.key(key)));
-            }
+        Txn all = Txn.of();
+        for (Txn change : changes.subList(0, Math.min(MAX_AT_ONCE, changes.size()))) {
+            all = all.then(change);
         }
-        return changes;
+        return client.kv().async().commit(all);
     }
 
     /**
