@@ -6,7 +6,7 @@ import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.haproxy.registry.HostResolver;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
-import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds services whose port is already in use. HAProxy accepts a configuration that binds an address twice, and the
@@ -130,18 +131,22 @@ final class PortConflicts {
                 .findFirst();
         return outside.or(() -> taken.stream()
                 .filter(other -> other.firstPort() <= bind.lastPort() && bind.firstPort() <= other.lastPort())
-                .filter(other -> normalize(bind).overlaps(normalize(other)))
+                .filter(other -> !areApart(bind, other))
                 .map(other -> other.section().label() + " had " + other.address() + " first")
                 .findFirst());
     }
 
-    /** Gives all spellings of an IP address the same host. A host name may stand for any address. */
-    private static Bind normalize(Bind bind) {
-        String host = HostResolver.parseAddress(bind.host())
-                .map(address -> address.isAnyLocalAddress() && address instanceof Inet6Address
-                        ? bind.host().equals("::") ? "::" : Bind.ANY
-                        : address.getHostAddress())
-                .orElse(Bind.ANY);
-        return new Bind(bind.section(), bind.address(), host, bind.firstPort(), bind.lastPort(), bind.options());
+    /**
+     * Two owners only share a port number with different IP addresses of one family. A client may take either family
+     * for a name, and a host name may stand for any address.
+     */
+    private static boolean areApart(Bind one, Bind other) {
+        List<InetAddress> specific = Stream.of(one, other)
+                .flatMap(bind -> HostResolver.parseAddress(bind.host()).stream())
+                .filter(address -> !address.isAnyLocalAddress())
+                .distinct()
+                .toList();
+        return specific.size() == 2
+                && specific.get(0).getAddress().length == specific.get(1).getAddress().length;
     }
 }
