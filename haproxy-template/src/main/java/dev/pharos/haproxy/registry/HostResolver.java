@@ -1,11 +1,17 @@
 package dev.pharos.haproxy.registry;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonParser;
 import dev.pharos.client.concurrent.CallbackThreadPool;
 import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.haproxy.files.AtomicFileWriter;
+import dev.pharos.haproxy.files.TextFile;
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +30,8 @@ import java.util.stream.Collectors;
 /**
  * Replaces the host names of instances by their addresses. HAProxy would look them up one by one in every check and
  * every reload, so one name whose DNS server doesn't answer would delay all services. Here, each service has at most
- * one background thread, and only waits for its own names. A name keeps its last address while lookups fail.
+ * one background thread, and only waits for its own names. A name keeps its last address while lookups fail, also
+ * after a restart.
  *
  * <p>Not thread-safe.
  */
@@ -32,6 +39,7 @@ public final class HostResolver {
     /** The key in the metadata of an instance for the name that it has registered. */
     static final String HOST_NAME = "host-name";
 
+    private static final System.Logger LOG = System.getLogger(HostResolver.class.getName());
     private static final Duration REFRESH = Duration.ofSeconds(30);
 
     /** The first configuration replaces one that has the instances, so it waits longer for them. */
@@ -44,11 +52,13 @@ public final class HostResolver {
     private static final Pattern NAME = Pattern.compile("[\\w.:-]{1,253}");
 
     private final Function<String, List<String>> dns;
+    private final Path file;
     private final Runnable whenChanged;
     private final Executor threads = CallbackThreadPool.create();
     private final Map<String, Lookups> byService = new HashMap<>();
     private CompletableFuture<?> timer = CompletableFuture.completedFuture(null);
     private Duration wait = FIRST_WAIT;
+    private Map<String, String> saved;
 
     /** The names of one service. */
     private final class Lookups {
@@ -62,6 +72,7 @@ public final class HostResolver {
         boolean start(Set<String> names, long now) {
             wanted = names;
             addresses.keySet().retainAll(names);
+            names.forEach(name -> addresses.computeIfAbsent(name, saved::get));
             boolean hasNew = !asked.containsAll(names);
             if (!task.isDone() || (!hasNew && now - askedAt < REFRESH.toNanos())) {
                 asked = asked.stream().filter(names::contains).collect(Collectors.toSet());
@@ -85,14 +96,43 @@ public final class HostResolver {
     }
 
     /**
-     * Creates a resolver that knows no names.
+     * Creates a resolver that knows the names in a file, if there is one.
      *
      * @param dns returns the addresses of a name, or none; may block
+     * @param file where it saves the addresses
      * @param whenChanged is called on another thread when {@link #resolve} should be called again
      */
-    HostResolver(Function<String, List<String>> dns, Runnable whenChanged) {
+    HostResolver(Function<String, List<String>> dns, Path file, Runnable whenChanged) {
         this.dns = dns;
+        this.file = file;
         this.whenChanged = whenChanged;
+        this.saved = load(file);
+    }
+
+    private static Map<String, String> load(Path file) {
+        Map<String, String> addresses = new HashMap<>();
+        try {
+            JsonParser.parseString(AtomicFileWriter.read(file).orElse("{}"))
+                    .getAsJsonObject()
+                    .asMap()
+                    .forEach((name, address) -> addresses.put(name, address.getAsString()));
+        } catch (IOException | RuntimeException unusable) {
+            LOG.log(System.Logger.Level.WARNING, "cannot read the addresses of host names: {0}", unusable.toString());
+        }
+        return addresses;
+    }
+
+    private void save() {
+        Map<String, String> addresses = new HashMap<>();
+        byService.values().forEach(lookups -> addresses.putAll(lookups.addresses));
+        try {
+            if (!addresses.equals(saved)) {
+                saved = addresses;
+                AtomicFileWriter.put(List.of(new TextFile(file, new Gson().toJson(addresses))));
+            }
+        } catch (IOException failure) {
+            LOG.log(System.Logger.Level.WARNING, "cannot save the addresses of host names: {0}", failure.toString());
+        }
     }
 
     /** Asks the system's resolver. */
@@ -147,6 +187,7 @@ public final class HostResolver {
                 .join();
         wait = WAIT;
         used.forEach((service, lookups) -> services.computeIfPresent(service, (same, old) -> replace(old, lookups)));
+        save();
         if (!used.isEmpty() && timer.isDone()) {
             timer = new CompletableFuture<>().completeOnTimeout(null, REFRESH.toMillis(), TimeUnit.MILLISECONDS);
             var unused = timer.thenRun(whenChanged);

@@ -69,7 +69,8 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
                 options.guard(),
                 Optional.of(options.cacheFiles().services()));
         this.claims = new ClaimHistory(client, options.keys(), options.cacheFiles(), whenChanged);
-        this.resolver = new HostResolver(HostResolver::askSystem, whenChanged);
+        this.resolver =
+                new HostResolver(HostResolver::askSystem, options.cacheFiles().hosts(), whenChanged);
         this.instancesFile = new RetainedInstancesFile(options.cacheFiles().kept());
         instancesFile.all().forEach(this::remember);
         long copied = openedAt - catalog.age().toNanos();

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 public record RegistryCacheFiles(Path folder) {
     private static final String SERVICES = "all.services";
     private static final String KEPT = "kept.json";
+    private static final String HOSTS = "hosts.json";
     private static final String KEYS = ".keys";
 
     Path services() {
@@ -24,6 +25,10 @@ public record RegistryCacheFiles(Path folder) {
 
     Path kept() {
         return folder.resolve(KEPT);
+    }
+
+    Path hosts() {
+        return folder.resolve(HOSTS);
     }
 
     Path keys(String prefix) {
@@ -44,7 +49,7 @@ public record RegistryCacheFiles(Path folder) {
     private List<Path> complete() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(Files::isReadable)
-                    .filter(file -> Stream.of(SERVICES, KEPT, KEYS)
+                    .filter(file -> Stream.of(SERVICES, KEPT, HOSTS, KEYS)
                             .anyMatch(end -> file.toString().endsWith(end)))
                     .toList();
         }
