@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * The routing table: the service for each prefix of a request's host and path, of which HAProxy takes the longest. A
  * name such as {@code shop} claims the prefixes {@code shop/} and {@code shop.}, even while it has no use for them. The
  * oldest claim gets its prefix with everything below it; a later one only gets a part if the holder shares with it.
+ * But the name {@code shop.admin} needs no consent of {@code shop}, because operators grant names.
  */
 final class Routes {
     private final RegistrySnapshot snapshot;
@@ -54,25 +55,31 @@ final class Routes {
         for (Claim claim : inOrder) {
             String service = claim.service();
             if (claim.kind() == Kind.HOST) {
-                routes.take(claim.value(), service, true);
+                routes.take(claim.value(), claim, true);
             } else if (claim.kind() == Kind.NAME) {
                 boolean isUsed = asked.contains(claim)
                         && !withHosts.contains(service)
                         && Claim.isRouted(snapshot.members(service).settings());
-                routes.take(claim.value() + "/", service, isUsed);
-                routes.take(claim.value() + ".", service, isUsed);
+                routes.take(claim.value() + "/", claim, isUsed);
+                routes.take(claim.value() + ".", claim, isUsed);
             }
         }
         return routes;
     }
 
-    private void take(String prefix, String service, boolean isUsed) {
-        Optional<String> holder = holderOf(prefix).filter(other -> !isSharing(other, service));
+    private void take(String prefix, Claim claim, boolean isUsed) {
+        String service = claim.service();
+        // Only the prefix of another name can be shorter than that of a name.
+        Optional<String> holder = (claim.kind() == Kind.NAME
+                        ? Optional.ofNullable(holders.get(prefix))
+                        : holderOf(prefix))
+                .filter(other -> !isSharing(other, service));
         if (holder.isEmpty()) {
             holders.put(prefix, service);
         }
         if (isUsed && holder.isPresent()) {
             refuse(service, prefix, holder.get());
+            refused.add(service, "to allow it, give %s the setting share-with=%s".formatted(holder.get(), service));
         } else if (isUsed) {
             routes.put(prefix, service);
             holders.subMap(prefix, prefix + Character.MAX_VALUE).forEach((below, earlier) -> {

@@ -142,10 +142,18 @@ final class ConflictsTest {
     void the_name_of_a_service_is_only_shared_with_its_consent() {
         RegistrySnapshot snapshot =
                 later(later(RegistrySnapshot.EMPTY, "pay"), "thief", "hosts", "PAY,pay.example.org,pay/x,free");
-        assertThat(routes(later(later(snapshot, "Pay"), "pay.example"))).isEqualTo("pay/ pay\npay. pay\nfree/ thief\n");
+        assertThat(routes(later(snapshot, "Pay"))).isEqualTo("pay/ pay\npay. pay\nfree/ thief\n");
         assertThat(routes(snapshot.without("pay"))).as("without instances").isEqualTo("free/ thief\n");
         assertThat(routes(with(snapshot, "pay", "share-with", "thief")))
                 .isEqualTo("pay. pay\npay/x thief\npay/ thief\npay.example.org/ thief\nfree/ thief\n");
+    }
+
+    @Test
+    void a_name_with_a_dot_gets_its_requests_unless_another_service_has_that_host() {
+        assertThat(routes(later(later(RegistrySnapshot.EMPTY, "a"), "a.b")))
+                .isEqualTo("a/ a\na. a\na.b/ a.b\na.b. a.b\n");
+        assertThat(routes(later(later(RegistrySnapshot.EMPTY, "a", "hosts", "a.b"), "a.b")))
+                .contains("a.b/ a\n");
     }
 
     @Test
@@ -201,7 +209,10 @@ final class ConflictsTest {
         assertThat(renderResult.files().get(1).text())
                 .isEqualTo("a.example/ a\napi/ api\napi. api\nwww.example/ b\nb.example/x b\n");
         assertThat(renderResult.refused())
-                .containsExactly(Map.entry("a", "it does not get requests for www.example/: b had that first"));
+                .containsExactly(Map.entry(
+                        "a",
+                        "it does not get requests for www.example/: b had that first;"
+                                + " to allow it, give b the setting share-with=a"));
         renderer.render(RegistrySnapshot.EMPTY);
         assertThat(renderResult.refused()).as("after another rendering").isNotEmpty();
     }

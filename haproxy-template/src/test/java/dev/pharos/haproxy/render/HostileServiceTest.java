@@ -45,7 +45,7 @@ final class HostileServiceTest {
 
     private static final String NAMES =
             "orders|orders|orders|no-service|http|stats|from|_http|global|MASTER|pay|www|Shop"
-                    + "|shop.example|pay.example.org|é|a,b|a@b|-|1";
+                    + "|shop.admin|pay.example.org|é|a,b|a@b|-|1";
     private static final String IDS = "a|b|a b|_a_20b|a_b-806c5cd3|Aa|BB|slot1|check|::1:80|" + "x".repeat(255);
     private static final String HOSTS = "10.0.0.1|10.0.0.2|::1|0.0.0.0|::|1:2:3:4:5:6:7::|::ffff:1:2|a..b|999.1.1.1|1:1"
             + "|unix@/a|fd@1|/run/a|$HOME|fe80::1%lo";
