@@ -32,7 +32,7 @@ public record Claim(String service, Kind kind, String value) {
         if (!SettingTypes.isWord(service)) {
             return List.of();
         }
-        ServiceSettings settings = SettingTypes.check(unchecked, ignored -> {});
+        ServiceSettings settings = SettingTypes.check(service, unchecked, ignored -> {});
         List<Claim> claims = new ArrayList<>();
         claims.add(new Claim(service, Kind.NAME, service.toLowerCase(Locale.ROOT)));
         settings.get(PORT).ifPresent(port -> claims.add(new Claim(service, Kind.PORT, port)));

@@ -21,6 +21,7 @@ public final class SettingTypes {
 
     private static final int MAX_CHARS = 255;
     private static final int MAX_ITEMS = 100;
+    private static final int MAX_SHOWN_CHARS = 40;
 
     /** HAProxy counts milliseconds in 31 bits. */
     private static final long MAX_MILLIS = 24 * 86_400_000L;
@@ -41,7 +42,7 @@ public final class SettingTypes {
 
     private static final Type WORD = new Type("one word of letters, digits and ._-:/@=+,", SettingTypes::isWord);
     private static final Type TIMEOUT = duration(1);
-    private static final Type RAW = new Type("allowed with --allow-raw-settings", any -> false);
+    private static final Type RAW = new Type("allowed", any -> false);
 
     private static final Map<String, Type> TYPES = Map.ofEntries(
             entry("mode", oneOf("http", "grpc", "tcp")),
@@ -85,9 +86,9 @@ public final class SettingTypes {
     /**
      * Returns the settings that have their type. Lists keep their valid items, separated by commas.
      *
-     * @param onIgnored gets a sentence for each setting that is left out or shortened; it never has the value
+     * @param onIgnored gets a sentence for each setting that is left out or shortened
      */
-    public static ServiceSettings check(ServiceSettings settings, Consumer<String> onIgnored) {
+    public static ServiceSettings check(String service, ServiceSettings settings, Consumer<String> onIgnored) {
         Map<String, Type> narrower = settings.get("mode").orElse("").equals("tcp") ? TCP_TYPES : Map.of();
         Map<String, String> valid = new TreeMap<>();
         settings.values().forEach((name, value) -> {
@@ -100,16 +101,36 @@ public final class SettingTypes {
                         all.stream().filter(type::accepts).limit(MAX_ITEMS).toList();
                 valid.put(name, String.join(",", kept));
                 if (kept.size() < all.size()) {
-                    onIgnored.accept("some items of the setting %s are ignored: there may be %d, and they must be %s"
-                            .formatted(name, MAX_ITEMS, type.description()));
+                    String example = all.stream()
+                            .filter(item -> !kept.contains(item))
+                            .findFirst()
+                            .orElse(all.get(all.size() - 1));
+                    onIgnored.accept(
+                            "some items of the setting %s are ignored, such as %s: there may be %d, and they must be %s"
+                                    .formatted(name, quote(example), MAX_ITEMS, type.description()));
                 }
             } else if (type.accepts(value)) {
                 valid.put(name, value);
             } else if (!value.isEmpty()) {
-                onIgnored.accept("the setting %s is ignored: it must be %s".formatted(name, type.description()));
+                onIgnored.accept("the setting %s is ignored: %s".formatted(name, explain(service, type, value)));
             }
         });
         return new ServiceSettings(valid);
+    }
+
+    /** Doesn't show the values of raw and unknown settings, which may have passwords. */
+    private static String explain(String service, Type type, String value) {
+        if (type.equals(RAW)) {
+            return "it needs --allow-raw-settings " + service
+                    + ", which lets whoever writes these settings run commands on the machine of the proxy";
+        }
+        return "it must be " + type.description() + (type.equals(WORD) ? "" : ", not " + quote(value));
+    }
+
+    /** Returns the start of a value, without characters that mean something to a terminal or in markup. */
+    private static String quote(String value) {
+        String start = value.length() > MAX_SHOWN_CHARS ? value.substring(0, MAX_SHOWN_CHARS) + "..." : value;
+        return '"' + start.replaceAll("[^\\w .:/@=+,*()\\[\\]-]", "?") + '"';
     }
 
     /** Splits the value of a list. */

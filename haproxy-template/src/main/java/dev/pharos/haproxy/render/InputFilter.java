@@ -59,8 +59,9 @@ public record InputFilter(Set<String> rawServices, List<String> rawKeyPrefixes) 
     }
 
     private ServiceSnapshot check(String name, ServiceSnapshot service, Consumer<String> onIgnored) {
-        ServiceSnapshot checked =
-                rawServices.contains(name) ? service : service.with(SettingTypes.check(service.settings(), onIgnored));
+        ServiceSnapshot checked = rawServices.contains(name)
+                ? service
+                : service.with(SettingTypes.check(name, service.settings(), onIgnored));
         int count = 0;
         for (ServiceInstance instance : service.instances()) {
             Optional<String> flaw = count < MAX_INSTANCES

@@ -183,6 +183,24 @@ final class ConflictsTest {
     }
 
     @Test
+    void two_services_only_share_a_port_number_with_specific_addresses_of_one_family() {
+        RegistrySnapshot snapshot = RegistrySnapshot.EMPTY;
+        for (String service : List.of("a 127.0.0.1:90", "b 127.0.0.2:90", "c [::1]:90", "d [::1]:80")) {
+            snapshot = later(snapshot, service.substring(0, 1), "port", service.substring(2));
+        }
+        assertThat(renderer().render(snapshot).refused()).containsOnlyKeys("c", "d");
+    }
+
+    @Test
+    void an_ignored_setting_shows_its_value_unless_that_may_be_a_secret() {
+        RegistrySnapshot snapshot = later(
+                RegistrySnapshot.EMPTY, "a", "mode", "htp\n", "hosts", "ok,*.org", "backend-lines", "pw", "x", "pw!");
+        assertThat(renderer().render(snapshot).refused().get("a"))
+                .contains("not \"htp?\"", "\"*.org\"", "--allow-raw-settings a,")
+                .doesNotContain("pw");
+    }
+
+    @Test
     void another_spelling_of_an_address_is_the_same_port() {
         assertThat(renderer("stats", "[::1]:8404", "http", "localhost:80")
                         .render(later(
