@@ -35,8 +35,10 @@ final class OptionValidator {
                 values.text("discovery-fallback").equals("proxy"),
                 "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
         for (String flag : List.of("initial-cluster", "discovery", "discovery-endpoints")) {
+            String text = values.text(flag);
+            String urls = flag.equals("initial-cluster") ? text.replaceAll("(^|,)[^,=]*=", "$1") : text;
             rejectIf(
-                    !Passwords.hideInUrls(values.text(flag)).equals(values.text(flag)),
+                    !Passwords.hideInUrls(urls).equals(urls),
                     "--" + flag + " has a URL with a password; remove it, and use --discovery-user for a login");
         }
         LogFlags.read(values);

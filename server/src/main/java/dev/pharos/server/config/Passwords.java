@@ -3,17 +3,25 @@ package dev.pharos.server.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Keeps the passwords in options out of the log and out of error messages. */
 final class Passwords {
     private static final String HIDDEN = "(hidden)";
-    private static final Pattern IN_URL = Pattern.compile("(?<=:)[^\\s/]+(?=@)");
+    private static final Pattern IN_URL = Pattern.compile("(:(?://)?+)\\S+(?=@)");
+
+    /** A comma only ends an item if another URL follows; otherwise it may be a part of a password. */
+    private static final Pattern NEXT_URL = Pattern.compile("(?=,[^,\\s]*://)");
 
     private Passwords() {}
 
-    /** Hides the password in each {@code USER:PASSWORD@HOST} of a text. */
+    /** Hides everything from {@code ://}, or else from the colon, to the last {@code @} in each URL of a text. */
     static String hideInUrls(String text) {
-        return IN_URL.matcher(text).replaceAll(HIDDEN);
+        String safe = NEXT_URL.splitAsStream(text)
+                .map(item -> IN_URL.matcher(item).replaceAll("$1" + HIDDEN))
+                .collect(Collectors.joining());
+        // The parser of URLs takes a password for a port up to its first slash, and quotes that.
+        return safe.equals(text) ? text : safe.replaceAll("invalid port \"\\S*\"", "invalid port");
     }
 
     /** Returns the value of a flag as it may be logged. */

@@ -28,7 +28,9 @@ class PasswordsTest {
                 "--discovery-user=root:s3cret",
                 "--discovery-user root:s3cret",
                 "--listen-client-urls http://root:s3cret@host",
+                "--listen-client-urls=http://root:s3cret/s3cret@host:1",
                 "--initial-cluster=default=http://root:s3cret@host:1",
+                "--initial-cluster=default=http://root:s3cret,s3cret/s3cret@host:1",
                 "--discovery-token=t --discovery-endpoints=root:s3cret@host:1"
             })
     void the_log_has_no_password_from_the_arguments(String line) {
@@ -45,6 +47,13 @@ class PasswordsTest {
     @ValueSource(strings = {"password: 's3cret", "password: *s3cret"})
     void the_log_has_no_password_from_a_malformed_file(String text) throws IOException {
         assertHidden(TestConfigReader.refused("--config-file=" + Files.writeString(folder.resolve("file"), text)));
+    }
+
+    @Test
+    void the_name_of_a_member_may_have_an_at_sign() {
+        String flag = "--initial-cluster=etcd@a=http://localhost:2380,etcd@b=http://localhost:2381";
+        assertThat(TestConfigReader.read(Map.of(), "--name=etcd@a", flag)).isInstanceOf(ConfigResult.Options.class);
+        assertThat(Passwords.hideInUrls(flag)).isEqualTo(flag);
     }
 
     @Test
