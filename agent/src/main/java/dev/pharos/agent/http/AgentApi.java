@@ -15,6 +15,7 @@ import dev.pharos.agent.listen.MonitoringPages;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.dns.HostHeader;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,7 +96,7 @@ public final class AgentApi implements AutoCloseable {
     private Reply reply(HttpExchange exchange) {
         // A web page in a browser on this machine could otherwise register addresses of its choice.
         Headers headers = exchange.getRequestHeaders();
-        if (!MonitoringPages.isLocalHost(headers.getFirst("Host")) || headers.containsKey("Origin")) {
+        if (!HostHeader.isLocal(headers.getFirst("Host")) || headers.containsKey("Origin")) {
             return Reply.text(403, MonitoringPages.FOR_PROGRAMS);
         }
         String path = exchange.getRequestURI().getPath();

@@ -3,6 +3,7 @@ package dev.pharos.agent.listen;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
+import dev.pharos.wire.dns.HostHeader;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -31,8 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Answers one HTTP/1.1 request for {@code /health} or {@code /metrics}, and closes the connection. */
 // The pipeline shows that a channel is closed, and the other ignored futures are the last stages of their chains.
@@ -42,7 +41,6 @@ public final class MonitoringPages extends SimpleChannelInboundHandler<HttpObjec
     public static final String FOR_PROGRAMS =
             "this port is for programs; call it as localhost, and not from a web page";
 
-    private static final Pattern LOCAL_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
     private static final int CONNECTION_SECONDS = 30;
 
     /** What the pages show. */
@@ -103,18 +101,13 @@ public final class MonitoringPages extends SimpleChannelInboundHandler<HttpObjec
             boolean isFromWebPage = request.headers().contains(HttpHeaderNames.ORIGIN)
                     || (isOnLoopback
                             && ctx.pipeline().get(SslHandler.class) == null
-                            && !isLocalHost(request.headers().get(HttpHeaderNames.HOST)));
+                            && !HostHeader.isLocal(request.headers().get(HttpHeaderNames.HOST)));
             (isFromWebPage
                             ? CompletableFuture.completedFuture(
                                     page(HttpResponseStatus.FORBIDDEN, "text/plain", FOR_PROGRAMS))
                             : respond(request.uri().replaceFirst("\\?.*", "")))
                     .thenAccept(response -> ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE));
         }
-    }
-
-    /** Whether a header {@code Host} names this machine in a way that no web site can (DNS rebinding). */
-    public static boolean isLocalHost(@Nullable String host) {
-        return host == null || LOCAL_HOST.matcher(host).matches();
     }
 
     private CompletableFuture<FullHttpResponse> respond(String path) {

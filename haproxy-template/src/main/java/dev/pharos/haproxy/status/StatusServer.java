@@ -1,7 +1,9 @@
 package dev.pharos.haproxy.status;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.pharos.wire.dns.HostHeader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -57,14 +59,21 @@ public final class StatusServer implements AutoCloseable {
             Supplier<StatusReport> reports,
             Function<StatusReport, String> text) {
         server.createContext(path, exchange -> {
-            exchange.getResponseHeaders().set("Content-Type", type);
-            answer(exchange, text.apply(reports.get()).getBytes(StandardCharsets.UTF_8));
+            Headers headers = exchange.getRequestHeaders();
+            boolean isOnLoopback = server.getAddress().getAddress().isLoopbackAddress();
+            if (headers.containsKey("Origin") || (isOnLoopback && !HostHeader.isLocal(headers.getFirst("Host")))) {
+                answer(exchange, 403, "this port is for programs; call it as localhost, and not from a web page\n");
+            } else {
+                exchange.getResponseHeaders().set("Content-Type", type);
+                answer(exchange, 200, text.apply(reports.get()));
+            }
         });
     }
 
-    private static void answer(HttpExchange exchange, byte[] body) throws IOException {
+    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
         try (exchange) {
-            exchange.sendResponseHeaders(200, body.length);
+            exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
         }
     }

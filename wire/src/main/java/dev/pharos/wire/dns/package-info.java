@@ -10,6 +10,8 @@
  *   _etcd-client[-NAME]._tcp.DOMAIN        client addresses of the members, without TLS
  * </pre>
  *
+ * <p>{@link dev.pharos.wire.dns.HostHeader} protects loopback listeners against DNS rebinding.
+ *
  * <p><b>Where it stands.</b> At the bottom. Server and client share it.
  *
  * <p><b>Thread.</b> Any. A lookup blocks.
