@@ -23,6 +23,7 @@ class WireArchitectureTest {
             .allow("retry")
             .allow("value")
             .allow("error")
+            .allow("budget", "error", "retry")
             .allow("tls")
             .allow("dns");
 
