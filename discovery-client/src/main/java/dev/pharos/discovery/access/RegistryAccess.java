@@ -43,6 +43,8 @@ public final class RegistryAccess {
 
     /** Checks whether this key can be written. Nothing is written: the condition of the transaction never holds. */
     public CompletableFuture<Void> checkWrite(String key, Duration timeout) {
+        // The ids of instances change, so the advice is for all of them.
+        String permission = "ROLE readwrite " + key.replaceFirst("(.*/instances/).+", "$1 --prefix");
         Txn neverApplied = Txn.when(Compare.exists(key), Compare.absent(key)).then(Put.of(key, ""));
         return client.kv()
                 .async()
@@ -50,7 +52,7 @@ public final class RegistryAccess {
                 .commit(neverApplied)
                 .<Void>thenApply(result -> null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        toDiscoveryException(failure, "read and write the key " + key, "ROLE readwrite " + key)));
+                        toDiscoveryException(failure, "read and write the key " + key, permission)));
     }
 
     /** @param permission the arguments of {@code etcdctl role grant-permission} */

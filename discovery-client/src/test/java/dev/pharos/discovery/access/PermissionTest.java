@@ -105,7 +105,8 @@ final class PermissionTest {
                 Registration registration = discovery.register(request);
                 assertThatThrownBy(() -> registration.awaitRegistered(Duration.ofMillis(1)))
                         .hasMessageContaining("waited 1 ms for orders/10.0.0.7:80 to be registered")
-                        .hasMessageContaining("alice read and write the key discovery/orders/instances/10.0.0.7:80");
+                        .hasMessageContaining("alice read and write the key discovery/orders/instances/10.0.0.7:80")
+                        .hasMessageEndingWith("ROLE readwrite discovery/orders/instances/ --prefix");
                 assertThat(registration.toString()).contains("orders/10.0.0.7:80");
             }
         }
