@@ -148,7 +148,6 @@ final class DiscoverProcessTest {
             assertThat(lines.readLine()).isEqualTo("started");
             assertThat(lines.readLine()).endsWith(": waiting, because no server responds");
             send("TERM", process);
-            assertThat(lines.readLine()).endsWith(": deregistered");
             assertThat(lines.readLine()).isEqualTo("received TERM");
             assertThat(exitCode(process)).isEqualTo(7);
         } finally {

@@ -124,6 +124,10 @@ final class RegistrationReporter {
     /** Deregisters the service, and waits until no new calls arrive. */
     void deregister() {
         if (registration != null) {
+            if (reportedState == RegistrationState.PENDING && registration.state() == RegistrationState.PENDING) {
+                // It was never registered, so its end is no news.
+                reportedState = RegistrationState.CLOSED;
+            }
             registration.close();
             reportState();
         }
