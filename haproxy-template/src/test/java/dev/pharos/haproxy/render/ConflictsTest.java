@@ -142,10 +142,18 @@ final class ConflictsTest {
     void the_name_of_a_service_is_only_shared_with_its_consent() {
         RegistrySnapshot snapshot =
                 later(later(RegistrySnapshot.EMPTY, "pay"), "thief", "hosts", "PAY,pay.example.org,pay/x,free");
-        assertThat(routes(later(later(snapshot, "Pay"), "pay.example"))).isEqualTo("pay/ pay\npay. pay\nfree/ thief\n");
+        assertThat(routes(later(snapshot, "Pay"))).isEqualTo("pay/ pay\npay. pay\nfree/ thief\n");
         assertThat(routes(snapshot.without("pay"))).as("without instances").isEqualTo("free/ thief\n");
         assertThat(routes(with(snapshot, "pay", "share-with", "thief")))
                 .isEqualTo("pay. pay\npay/x thief\npay/ thief\npay.example.org/ thief\nfree/ thief\n");
+    }
+
+    @Test
+    void a_name_with_a_dot_gets_its_requests_unless_another_service_has_that_host() {
+        assertThat(routes(later(later(RegistrySnapshot.EMPTY, "a"), "a.b")))
+                .isEqualTo("a/ a\na. a\na.b/ a.b\na.b. a.b\n");
+        assertThat(routes(later(later(RegistrySnapshot.EMPTY, "a", "hosts", "a.b"), "a.b")))
+                .contains("a.b/ a\n");
     }
 
     @Test
@@ -175,6 +183,24 @@ final class ConflictsTest {
     }
 
     @Test
+    void two_services_only_share_a_port_number_with_specific_addresses_of_one_family() {
+        RegistrySnapshot snapshot = RegistrySnapshot.EMPTY;
+        for (String service : List.of("a 127.0.0.1:90", "b 127.0.0.2:90", "c [::1]:90", "d [::1]:80")) {
+            snapshot = later(snapshot, service.substring(0, 1), "port", service.substring(2));
+        }
+        assertThat(renderer().render(snapshot).refused()).containsOnlyKeys("c", "d");
+    }
+
+    @Test
+    void an_ignored_setting_shows_its_value_unless_that_may_be_a_secret() {
+        RegistrySnapshot snapshot = later(
+                RegistrySnapshot.EMPTY, "a", "mode", "htp\n", "hosts", "ok,*.org", "backend-lines", "pw", "x", "pw!");
+        assertThat(renderer().render(snapshot).refused().get("a"))
+                .contains("not \"htp?\"", "\"*.org\"", "--allow-raw-settings a,")
+                .doesNotContain("pw");
+    }
+
+    @Test
     void another_spelling_of_an_address_is_the_same_port() {
         assertThat(renderer("stats", "[::1]:8404", "http", "localhost:80")
                         .render(later(
@@ -201,7 +227,10 @@ final class ConflictsTest {
         assertThat(renderResult.files().get(1).text())
                 .isEqualTo("a.example/ a\napi/ api\napi. api\nwww.example/ b\nb.example/x b\n");
         assertThat(renderResult.refused())
-                .containsExactly(Map.entry("a", "it does not get requests for www.example/: b had that first"));
+                .containsExactly(Map.entry(
+                        "a",
+                        "it does not get requests for www.example/: b had that first;"
+                                + " to allow it, give b the setting share-with=a"));
         renderer.render(RegistrySnapshot.EMPTY);
         assertThat(renderResult.refused()).as("after another rendering").isNotEmpty();
     }
