@@ -21,12 +21,15 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayInputStream;
 import java.net.SocketAddress;
 import java.util.HashMap;
@@ -80,6 +83,15 @@ final class CallLimits implements ServerInterceptor {
             frames.close();
         });
         grpc.decoder().frameListener(new FrameCharger(grpc, frames));
+        grpc.connection().addListener(new Http2ConnectionAdapter() {
+            /** gRPC would keep the stream of an ended call for as long as the client likes (RFC 9113, 8.1). */
+            @Override
+            public void onStreamHalfClosed(Http2Stream stream) {
+                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                    loop.execute(() -> reset(connection, grpc, stream));
+                }
+            }
+        });
         connection.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelReadComplete(ChannelHandlerContext ctx) {
@@ -89,6 +101,14 @@ final class CallLimits implements ServerInterceptor {
                 }
             }
         });
+    }
+
+    private static void reset(Channel connection, GrpcHttp2ConnectionHandler grpc, Http2Stream stream) {
+        ChannelHandlerContext ctx = connection.pipeline().context(grpc);
+        if (ctx != null && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+            ChannelFuture unused = grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
+            ctx.flush();
+        }
     }
 
     /** Bypasses gRPC, which would wait for the client to read. */

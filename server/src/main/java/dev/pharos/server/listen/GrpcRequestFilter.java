@@ -2,6 +2,7 @@ package dev.pharos.server.listen;
 
 import dev.pharos.wire.budget.FairBudget;
 import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses HTTP/2 requests that aren't gRPC, with the same status, code and message as Go's gRPC server; gRPC Java would
- * send a body and other codes. Also refuses a client that doesn't read the refusals of its earlier calls. Owned by the
+ * send a body and other codes. Also limits the calls that have ended, but whose streams are still open. Owned by the
  * event loop of the connection.
  */
 final class GrpcRequestFilter extends Http2FrameListenerDecorator {
@@ -35,56 +36,74 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
     private static final int UNSUPPORTED_MEDIA_TYPE = 415;
     private static final int METHOD_NOT_ALLOWED = 405;
 
-    /** Heap memory of a call that gRPC has started and refused, until the refusal is sent. */
+    /** Heap memory of a call that has ended, until the client has read that and has closed its side. */
     static final int CALL_BYTES = 4096;
 
     private final GrpcHttp2ConnectionHandler grpc;
-    private final FairBudget refusals;
+    private final FairBudget endedCalls;
 
     /** The account of a stream that no tenant is charged for. */
     private final Http2Connection.PropertyKey accountKey;
 
-    private @Nullable Account refused;
-    private int refusedCalls;
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable Account ended;
 
-    private GrpcRequestFilter(Http2FrameListener next, GrpcHttp2ConnectionHandler grpc, FairBudget refusals) {
+    private GrpcRequestFilter(Http2FrameListener next, GrpcHttp2ConnectionHandler grpc, FairBudget endedCalls) {
         super(next);
         this.grpc = grpc;
-        this.refusals = refusals;
+        this.endedCalls = endedCalls;
         this.accountKey = grpc.connection().newKey();
         grpc.connection().addListener(new Http2ConnectionAdapter() {
+            /** gRPC would keep the stream for as long as the client likes (RFC 9113, 8.1). */
+            @Override
+            public void onStreamHalfClosed(Http2Stream stream) {
+                ChannelHandlerContext ctx = context;
+                if (ctx != null
+                        && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
+                        && charge(ctx, stream).isOverdrawn()) {
+                    ctx.executor().execute(() -> {
+                        ChannelFuture unused =
+                                grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
+                        ctx.flush();
+                    });
+                }
+            }
+
             @Override
             public void onStreamClosed(Http2Stream stream) {
                 if (stream.removeProperty(accountKey) instanceof Account account) {
-                    refusedCalls--;
+
                     account.release(CALL_BYTES);
                 }
             }
         });
     }
 
-    /** @param refusals the memory for refused calls */
-    static void installIn(GrpcHttp2ConnectionHandler grpc, FairBudget refusals) {
-        GrpcRequestFilter filter = new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, refusals);
+    /** @param endedCalls the memory for calls that have ended */
+    static void installIn(GrpcHttp2ConnectionHandler grpc, FairBudget endedCalls) {
+        GrpcRequestFilter filter = new GrpcRequestFilter(grpc.decoder().frameListener(), grpc, endedCalls);
         grpc.decoder().frameListener(new FloodGuard(filter, System::nanoTime));
     }
 
     private void start(ChannelHandlerContext ctx, int streamId, Http2Headers headers, Http2Call.StartAction action)
             throws Http2Exception {
+        context = ctx;
         Http2Call call = new Http2Call(grpc, ctx, streamId);
         call.runAsCurrent(action);
         Http2Stream stream = grpc.connection().stream(streamId);
-        if (!call.isAdmitted()
-                && headers.method() != null
-                && stream != null
-                && stream.getProperty(accountKey) == null) {
-            if (refused == null) {
-                refused = call.open(refusals);
-            }
-            refusedCalls++;
-            refused.charge(CALL_BYTES);
-            stream.setProperty(accountKey, refused);
+        if (!call.isAdmitted() && headers.method() != null && stream != null) {
+            charge(ctx, stream);
         }
+    }
+
+    private Account charge(ChannelHandlerContext ctx, Http2Stream stream) {
+        if (ended == null) {
+            ended = endedCalls.open(Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
+        }
+        if (stream.setProperty(accountKey, ended) == null) {
+            ended.charge(CALL_BYTES);
+        }
+        return ended;
     }
 
     @Override
@@ -138,7 +157,7 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             refuse(ctx, streamId, responseHeaders(METHOD_NOT_ALLOWED, Status.Code.INTERNAL, message), endOfStream);
             return false;
         }
-        if (refusedCalls > 0 && refused != null && refused.isOverdrawn()) {
+        if (!ctx.channel().isWritable() && ended != null && ended.isOverdrawn()) {
             Status busy = EtcdError.TOO_MANY_REQUESTS.toStatus();
             refuse(
                     ctx,

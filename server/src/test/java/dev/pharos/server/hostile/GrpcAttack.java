@@ -83,6 +83,21 @@ enum GrpcAttack implements Attack {
         }
     })),
 
+    /** Calls that the server ends for a malformed request, and whose streams the client leaves open. */
+    ENDED_CALLS(target -> target.clients(2, socket -> {
+        say(socket, new WireBytes().http2());
+        byte[] malformed = new WireBytes().say(0).number(1, 4).say(0xff).bytes();
+        for (int first = 1; !target.isOver(); first += 2_000) {
+            WireBytes calls = new WireBytes();
+            for (int stream = first; stream < first + 2_000; stream += 2) {
+                calls.call(stream, "/etcdserverpb.Watch/Watch").frame(WireBytes.DATA, 0, stream, malformed);
+            }
+            say(socket, calls);
+            socket.getInputStream()
+                    .skipNBytes(Math.max(1, socket.getInputStream().available()));
+        }
+    })),
+
     /** Random bytes, frames and damaged requests, each on a new connection. */
     RANDOM_INPUT(target -> target.insistingClients(4, socket -> {
         socket.getOutputStream().write(new RandomInput(new SplittableRandom()).next());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.wire.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
@@ -24,6 +25,7 @@ import io.grpc.stub.ServerCalls.UnaryMethod;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
+import java.io.DataInputStream;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +142,26 @@ class ResponseFlowControlTest {
         }
         assertThat(KVGrpc.newBlockingStub(slowClient).range(request(LONG_RESPONSE)))
                 .isEqualTo(response(LONG_RESPONSE));
+    }
+
+    @Test
+    void streams_of_ended_calls_are_reset_if_a_client_leaves_many_open() throws Exception {
+        listener.stop(Duration.ZERO);
+        listener = start(new ResponseLimits(
+                FairExecutor.direct(), 1 << 20, Duration.ofSeconds(30), 20L * GrpcRequestFilter.CALL_BYTES));
+        WireBytes calls = new WireBytes().http2();
+        for (int stream = 1; stream < 100; stream += 2) {
+            calls.call(stream, "/no.Such/Method");
+        }
+        try (RawConnection client = new RawConnection(listener.port())) {
+            client.socket().getOutputStream().write(calls.bytes());
+            DataInputStream frames = new DataInputStream(client.socket().getInputStream());
+            for (int type = -1; type != WireBytes.RST_STREAM; ) {
+                int lengthAndType = frames.readInt();
+                frames.skipNBytes(5L + (lengthAndType >>> 8));
+                type = lengthAndType & 0xff;
+            }
+        }
     }
 
     /** A response that is read while it is sent. */
