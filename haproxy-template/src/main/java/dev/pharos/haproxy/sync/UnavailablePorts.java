@@ -9,6 +9,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,10 +31,12 @@ final class UnavailablePorts {
     /** The reason for an address that only HAProxy has failed to bind. It also expires after {@link #GUESS}. */
     private static final String NAMED = "HAProxy could not bind it";
 
+    private static final int MAX_PER_SECTION = 8;
+
     private final boolean isChild;
     private final String inUse = inUse();
     private Map<Bind, String> known = Map.of();
-    private long guessedAt;
+    private final Map<Bind, Long> foundAt = new HashMap<>();
 
     /**
      * Creates the object without known addresses.
@@ -83,9 +86,13 @@ final class UnavailablePorts {
     Map<Bind, String> findBeforeReload(String running, String wanted, long now) {
         List<Bind> bound = HaproxyConfig.of(running).binds();
         return find(running, wanted, now, bind -> {
-            // HAProxy itself makes the addresses that it has look used. That is no excuse for a port that has failed.
-            boolean isOwn = bound.stream().anyMatch(bind::overlaps)
-                    && known.keySet().stream().noneMatch(failed -> failed.firstPort() == bind.firstPort());
+            List<Bind> failed = ofSameSection(known, bind);
+            if (failed.stream().map(known::get).anyMatch(NAMED::equals)) {
+                // The probe says nothing about this section, which could otherwise fail a reload with each new port.
+                return Optional.of(NAMED);
+            }
+            // HAProxy itself makes the addresses that it has look used. That is no excuse after a failure.
+            boolean isOwn = failed.isEmpty() && bound.stream().anyMatch(bind::overlaps);
             return obstacle(bind).filter(reason -> !(isOwn && reason.equals(inUse)));
         });
     }
@@ -98,12 +105,24 @@ final class UnavailablePorts {
         List<Bind> bound = HaproxyConfig.of(running).binds();
         for (Bind bind : HaproxyConfig.of(wanted).binds()) {
             if (passed.add(bind.address()) && bound.stream().noneMatch(bind::isSameAs)) {
-                check.apply(bind).ifPresent(reason -> found.put(bind, reason));
+                check.apply(bind).ifPresent(reason -> {
+                    List<Bind> earlier = ofSameSection(found, bind);
+                    if (earlier.size() >= MAX_PER_SECTION) {
+                        found.remove(earlier.get(0));
+                    }
+                    found.put(bind, reason);
+                    foundAt.put(bind, now);
+                });
             }
         }
-        guessedAt = found.size() > known.size() ? now : guessedAt;
         known = found;
         return found;
+    }
+
+    private static List<Bind> ofSameSection(Map<Bind, String> binds, Bind bind) {
+        return binds.keySet().stream()
+                .filter(other -> other.section().label().equals(bind.section().label()))
+                .toList();
     }
 
     /** Returns the addresses that were found last. */
@@ -113,13 +132,15 @@ final class UnavailablePorts {
 
     /** Returns whether HAProxy may be able to bind one of the addresses again, and forgets those. */
     boolean areFreeAgain(long now) {
-        boolean isOver = now - guessedAt >= GUESS.toNanos();
         Map<Bind, String> left = new LinkedHashMap<>(known);
-        boolean areFree = left.keySet()
-                .removeIf(bind -> NAMED.equals(known.get(bind))
-                        ? isOver
-                        : (isOver && !isChild) || obstacle(bind).isEmpty());
+        boolean areFree = left.keySet().removeIf(bind -> {
+            boolean isOver = now - foundAt.getOrDefault(bind, now) >= GUESS.toNanos();
+            return NAMED.equals(known.get(bind))
+                    ? isOver
+                    : (isOver && !isChild) || obstacle(bind).isEmpty();
+        });
         known = left;
+        foundAt.keySet().retainAll(left.keySet());
         return areFree;
     }
 

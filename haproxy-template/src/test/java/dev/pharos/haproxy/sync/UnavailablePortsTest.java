@@ -2,6 +2,7 @@ package dev.pharos.haproxy.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.haproxy.config.Bind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -67,6 +68,14 @@ final class UnavailablePortsTest {
         String complaint = "[ALERT] Binding [haproxy.cfg:2] for frontend a: cannot bind socket";
         assertThat(ports.findAfterFailure(RUNNING, "frontend a\n  bind 127.0.0.1:0\n", complaint, 0))
                 .hasSize(1);
+        for (int host = 2; host < 20; host++) {
+            String next = "127.0.0." + host + ":0";
+            assertThat(ports.findBeforeReload(RUNNING, "frontend a\n  bind " + next + "\n", 0)
+                            .keySet())
+                    .hasSizeLessThan(9)
+                    .extracting(Bind::address)
+                    .contains(next);
+        }
         assertThat(ports.areFreeAgain(1)).isFalse();
         assertThat(ports.areFreeAgain(GUESS)).isTrue();
     }
