@@ -333,4 +333,29 @@ class WatchLaggingTest {
         assertThat(revisions(plain.sink.take())).hasSize(40);
         assertThat(revisions(narrow.sink.take())).containsExactly(first + 20);
     }
+
+    @Test
+    void a_watcher_that_arrives_while_previous_pairs_are_read_holds_up_no_others() {
+        WatchEngineHarness bench = new WatchEngineHarness(NOTHING_RECENT);
+        bench.put("large", "v".repeat(2_000_000));
+        bench.put("small", "v");
+        Client early = bench.client();
+        early.create(key("large", WatchFlag.PREVIOUS));
+        Client late = bench.client();
+        early.sink.take();
+
+        long revision = bench.history.revision() + 1;
+        bench.batchQueue.put(
+                bench.history.txn(MemoryHistory.Change.delete("large"), MemoryHistory.Change.delete("small")));
+        bench.turn();
+        bench.engine.create(late.stream, since(revision, key("small", WatchFlag.PREVIOUS)));
+        WatchEngineHarness.runOne(bench.atWorker);
+        WatchEngineHarness.runOne(bench.atHome);
+        assertThat(revisions(early.sink.take())).containsExactly(revision);
+
+        bench.settle();
+        assertThat(late.sink.take())
+                .last()
+                .matches(response -> response.getEvents(0).hasPrevKv());
+    }
 }

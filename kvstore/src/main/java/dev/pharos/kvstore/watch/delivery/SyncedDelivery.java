@@ -41,7 +41,10 @@ final class SyncedDelivery {
                 dispatch(span);
             } else {
                 isReadingPrevious = true;
-                feed.readPrevious(missing, ready -> onPreviousRead(span.upTo(ready)));
+                feed.readPrevious(missing, ready -> {
+                    isReadingPrevious = false;
+                    dispatch(span.upTo(ready));
+                });
             }
         }
     }
@@ -56,14 +59,6 @@ final class SyncedDelivery {
                 unsynced.enqueue(stream);
                 registry.updateSlowWatchers(stream);
             }
-        }
-    }
-
-    /** New watchers may need further pairs; the next turn then reads all of them together. */
-    private void onPreviousRead(EventSpan span) {
-        isReadingPrevious = false;
-        if (missingPrevious(span).isEmpty()) {
-            dispatch(span);
         }
     }
 
@@ -137,12 +132,12 @@ final class SyncedDelivery {
             return;
         }
         WatchStreamState stream = watcher.range.stream;
-        boolean hasOverflowed = watcher.range.hasOverflowed(watcher);
-        if (hasOverflowed) {
-            // It may fit without the pairs that other watchers need.
+        boolean lacksPrevious = watcher.range.hasOverflowed(watcher) || watcher.range.lacksPrevious(watcher);
+        if (lacksPrevious) {
+            // The others go on. What this watcher needs may fit without their pairs.
             unsynced.enqueue(stream);
         }
-        if (!hasOverflowed && stream.undelivered.isEmpty() && stream.canSend()) {
+        if (!lacksPrevious && stream.undelivered.isEmpty() && stream.canSend()) {
             sender.send(watcher, revision, events);
         } else {
             stream.undelivered.add(watcher);

@@ -47,6 +47,9 @@ final class UnsyncedDelivery {
     /** Set while the history is being read. */
     private boolean isReading;
 
+    /** Set while the pairs of a read are there. Watchers that need others then stay behind, and hold nobody up. */
+    private boolean hasJustReadPrevious;
+
     UnsyncedDelivery(EventFeed feed, WatcherRegistry registry, EventSender sender) {
         this.feed = feed;
         this.registry = registry;
@@ -160,7 +163,7 @@ final class UnsyncedDelivery {
         }
         groups.forEach(group -> group.served = true);
         collect(span, groups);
-        boolean ready = ensurePrevious(span, groups);
+        boolean ready = hasJustReadPrevious || ensurePrevious(span, groups);
         if (ready) {
             send(Math.max(feed.recent.newest(), span.through()));
         }
@@ -257,8 +260,10 @@ final class UnsyncedDelivery {
         if (!isReading) {
             isReading = true;
             feed.readPrevious(remaining, ready -> {
-                deliver(span.upTo(ready), null);
                 isReading = false;
+                hasJustReadPrevious = true;
+                deliver(span.upTo(ready), null);
+                hasJustReadPrevious = false;
             });
         }
         return false;
@@ -284,7 +289,7 @@ final class UnsyncedDelivery {
             return;
         }
         WatchStreamState stream = watcher.range.stream;
-        if (!stream.undelivered.isEmpty() || !stream.canSend()) {
+        if (!stream.undelivered.isEmpty() || !stream.canSend() || watcher.range.lacksPrevious(watcher)) {
             stream.undelivered.add(watcher);
         } else if (tooMany) {
             registry.remove(watcher);

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +32,8 @@ final class WatchedRange implements RangeItem {
     /** Set while a span is being delivered if its events need too much memory. */
     private boolean overflowed;
 
-    /** The newest collected event whose previous pair needs too much memory; 0 for none. */
-    private long refusedRevision;
+    /** Whether a collected event is without its previous pair; null until a watcher has asked. */
+    private @Nullable Boolean hasGaps;
 
     WatchedRange(WatchStreamState stream, KeyRange range) {
         this.stream = stream;
@@ -86,9 +87,7 @@ final class WatchedRange implements RangeItem {
         if (overflowed) {
             return false;
         }
-        if (event.isPreviousTooLarge()) {
-            refusedRevision = event.revision();
-        }
+
         if (single == null) {
             single = event;
             return true;
@@ -118,14 +117,33 @@ final class WatchedRange implements RangeItem {
 
     /** Whether there is no memory for what the watcher would get. */
     boolean hasOverflowed(Watcher watcher) {
-        return overflowed || (watcher.has(WatchFlag.PREVIOUS) && refusedRevision >= Math.max(1, watcher.position()));
+        return overflowed || needs(watcher, SharedEvent::isPreviousTooLarge);
+    }
+
+    /** Whether the watcher has come after the previous pairs were read, and needs further ones. */
+    boolean lacksPrevious(Watcher watcher) {
+        return needs(watcher, SharedEvent::needsPrevious);
+    }
+
+    private boolean needs(Watcher watcher, Predicate<SharedEvent> isGap) {
+        if (single == null || !watcher.has(WatchFlag.PREVIOUS)) {
+            return false;
+        }
+        List<SharedEvent> events = collected == null ? List.of(single) : collected.events;
+        if (hasGaps == null) {
+            hasGaps = events.stream().anyMatch(event -> event.needsPrevious() || event.isPreviousTooLarge());
+        }
+        return hasGaps
+                && events.stream()
+                        .anyMatch(event ->
+                                isGap.test(event) && event.revision() >= watcher.position() && watcher.wants(event));
     }
 
     void clear() {
         single = null;
         collected = null;
         overflowed = false;
-        refusedRevision = 0;
+        hasGaps = null;
     }
 
     /** Adds the collected events whose previous pairs haven't been looked up yet. */
