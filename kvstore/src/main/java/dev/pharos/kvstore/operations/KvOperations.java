@@ -34,6 +34,7 @@ import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Puts, deletes, transactions and compactions, and the views for reads. Thread-safe. */
@@ -220,6 +221,7 @@ public final class KvOperations {
         return after(quota.check(request), () -> {
             int operations = TxnValidator.validateOperations(request, maxTxnOperations);
             return operations <= MAX_OPERATIONS_ON_EVENT_LOOP
+                            && ReadCost.isQuick(request, member.store().view())
                     ? executeTxn(request, reservation)
                     : CompletableFuture.supplyAsync(() -> executeTxn(request, reservation), workers.of(tenant))
                             .thenCompose(answer -> answer);
@@ -248,17 +250,18 @@ public final class KvOperations {
     }
 
     private CompletionStage<TxnResponse> executeReadOnlyTxn(TxnRequest request, MemoryReservation reservation) {
-        return awaitFreshness(Freshness.of(TxnValidator.isSerializable(request)))
-                .thenCompose(ready -> {
-                    ReadView view = view();
-                    long bytes = ReadCost.bytes(request, view);
-                    return withMemory(
-                            reservation,
-                            bytes,
-                            () -> bytes <= MAX_BYTES_ON_EVENT_LOOP
-                                    ? CompletableFuture.completedFuture(read(request, view))
-                                    : CompletableFuture.supplyAsync(() -> read(request, view), workers.of(tenant)));
-                });
+        CompletableFuture<Void> fresh = awaitFreshness(Freshness.of(TxnValidator.isSerializable(request)));
+        Executor executor = ReadCost.isQuick(request, member.store().view()) ? Runnable::run : workers.of(tenant);
+        return fresh.thenComposeAsync(ready -> read(request, reservation), executor);
+    }
+
+    private CompletionStage<TxnResponse> read(TxnRequest request, MemoryReservation reservation) {
+        ReadView view = view();
+        long bytes = ReadCost.bytes(request, view);
+        Executor executor = bytes <= MAX_BYTES_ON_EVENT_LOOP ? Runnable::run : workers.of(tenant);
+        Supplier<TxnResponse> reading =
+                () -> ReadOnlyTxn.run(request, new ViewReader(view), member.header(view.revision()));
+        return withMemory(reservation, bytes, () -> CompletableFuture.supplyAsync(reading, executor));
     }
 
     /**
@@ -283,10 +286,6 @@ public final class KvOperations {
                 throw RequestRejectedException.responseDropped();
             }
         });
-    }
-
-    private TxnResponse read(TxnRequest request, ReadView view) {
-        return ReadOnlyTxn.run(request, new ViewReader(view), member.header(view.revision()));
     }
 
     /** Compacts the store. If the request is physical, waits until the compacted records are removed. */

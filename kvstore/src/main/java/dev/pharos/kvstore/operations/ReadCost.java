@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
+import dev.pharos.kvstore.model.RangeQuery.Filter;
 import dev.pharos.kvstore.model.RangeQuery.Sort;
 import dev.pharos.kvstore.model.RangeQuery.SortOrder;
 import dev.pharos.kvstore.model.RangeQuery.SortTarget;
@@ -29,7 +30,8 @@ public final class ReadCost {
     /** The objects that describe a pair while a response is built, besides its bytes. */
     private static final long BYTES_PER_PAIR = 200;
 
-    private static final long LARGE_PAIR_BYTES = 2 << 20;
+    /** Visiting this many keys of the index takes less than a millisecond. */
+    private static final long MAX_QUICK_KEYS = 10_000;
 
     private ReadCost() {}
 
@@ -66,7 +68,7 @@ public final class ReadCost {
         if (query.content() == Content.COUNT_ONLY) {
             return 0;
         }
-        if (!isNewest(query, view)) {
+        if (isPast(query, view)) {
             return bytesInThePast(query, view);
         }
         long count = count(query.range(), view);
@@ -76,6 +78,34 @@ public final class ReadCost {
             return view.pairBytes(query.range(), max) + max * BYTES_PER_PAIR;
         }
         return largest(query, view, max, isPrefixOfRange ? max : count) + max * BYTES_PER_PAIR;
+    }
+
+    /** A future revision may be there when a write is applied. */
+    private static boolean isPast(RangeQuery query, ReadView view) {
+        return query.revision() > 0 && query.revision() < view.revision();
+    }
+
+    /** Returns whether estimating the memory of a transaction is quick enough for an event loop. */
+    static boolean isQuick(TxnRequest txn, ReadView view) {
+        return keysToVisit(txn.getSuccessList(), view) + keysToVisit(txn.getFailureList(), view) <= MAX_QUICK_KEYS;
+    }
+
+    private static long keysToVisit(List<RequestOp> branch, ReadView view) {
+        long keys = 0;
+        for (RequestOp operation : branch) {
+            if (operation.hasRequestTxn()) {
+                TxnRequest nested = operation.getRequestTxn();
+                keys += keysToVisit(nested.getSuccessList(), view) + keysToVisit(nested.getFailureList(), view);
+            } else if (!operation.getRequestRange().getRangeEnd().isEmpty()) {
+                RangeQuery query = RangeQueryMapper.of(operation.getRequestRange());
+                if (isPast(query, view)) {
+                    keys += MAX_QUICK_KEYS + 1;
+                } else if (!isLookup(query, view)) {
+                    keys += count(query.range(), view);
+                }
+            }
+        }
+        return keys;
     }
 
     private static boolean readsValues(RangeQuery query) {
@@ -99,16 +129,23 @@ public final class ReadCost {
         return Math.min(wanted * largest, wanted * usual + excess);
     }
 
-    /** The index knows nothing about old values. A sorted result counts as the whole range, or as the largest pairs. */
+    /** The index knows nothing about old values, so all that have been replaced since may be in a sorted result. */
     private static long bytesInThePast(RangeQuery query, ReadView view) {
         RangeQuery unsorted =
                 query.withSort(Sort.BY_KEY).withContent(readsValues(query) ? Content.PAIRS : query.content());
         try {
-            RangeSize size = view.size(inKeyOrder(query) ? unsorted : unsorted.withLimit(0));
-            long max = query.limit() > 0 ? Math.min(query.limit(), size.count()) : size.count();
-            return Math.min(size.pairBytes(), max * LARGE_PAIR_BYTES) + max * BYTES_PER_PAIR;
-        } catch (RequestRejectedException compactedOrInTheFuture) {
-            // The read reports it, or it is charged when it is built.
+            boolean isExact = inKeyOrder(query) || query.limit() <= 0;
+            RangeQuery all = unsorted.withLimit(0).withFilter(Filter.NONE);
+            RangeSize size = view.size(isExact ? unsorted : all);
+            long objects = (query.limit() > 0 ? Math.min(query.limit(), size.count()) : size.count()) * BYTES_PER_PAIR;
+            if (isExact) {
+                return size.pairBytes() + objects;
+            }
+            long unchanged = view.size(all.at(0).withFilter(new Filter(0, query.revision(), 0, 0)))
+                    .pairBytes();
+            return size.pairBytes() - unchanged + bytes(query.at(0), view) + objects;
+        } catch (RequestRejectedException compacted) {
+            // The read reports it.
             return 0;
         }
     }

@@ -95,7 +95,7 @@ public final class ResponseMemoryBudget {
 
         /** Charges what a response has beyond its estimate, because writes came first. Returns whether that fits. */
         synchronized boolean tryCover(long actualBytes) {
-            if (actualBytes <= Math.max(reservedBytes, UNCOUNTED_BYTES)) {
+            if (sent || actualBytes <= Math.max(reservedBytes, UNCOUNTED_BYTES)) {
                 return true;
             }
             if (account != null) {

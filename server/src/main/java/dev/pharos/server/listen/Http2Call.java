@@ -21,7 +21,7 @@ public final class Http2Call {
     /** gRPC starts the call on the thread that passes it the headers. */
     private static final FastThreadLocal<@Nullable Http2Call> CURRENT = new FastThreadLocal<>();
 
-    private static final AttributeKey<Integer> FREE_CALL = AttributeKey.valueOf(Http2Call.class, "free");
+    private static final AttributeKey<Account> FREE_CALL = AttributeKey.valueOf(Http2Call.class, "free");
 
     private final GrpcHttp2ConnectionHandler connection;
     private final ChannelHandlerContext ctx;
@@ -59,13 +59,13 @@ public final class Http2Call {
         ConnectionActivity.of(ctx.channel()).onCall(tenant);
     }
 
-    /** Makes this the connection's one call without a charge, unless an earlier one is still open. */
-    public boolean tryTakeFreeCall() {
-        Integer earlier = ctx.channel().attr(FREE_CALL).get();
-        if (earlier != null && connection.connection().stream(earlier) != null) {
+    /** Makes this the connection's one call without a charge, unless the account of an earlier one is still open. */
+    public boolean tryTakeFreeCall(Account account) {
+        Account earlier = ctx.channel().attr(FREE_CALL).get();
+        if (earlier != null && !earlier.isClosed()) {
             return false;
         }
-        ctx.channel().attr(FREE_CALL).set(streamId);
+        ctx.channel().attr(FREE_CALL).set(account);
         return true;
     }
 

@@ -106,7 +106,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         ChargedCall<Q, A> charged = new ChargedCall<>(
                 call, tenant, budgets, http2 == null ? new Transport(call, loop, null) : http2.transport());
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit);
-        if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(method, credentials, http2))) {
+        if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
             authorized.refuse(authorized.overdrawn());
             return new ServerCall.Listener<>() {};
         }
@@ -130,11 +130,10 @@ public final class AuthInterceptor implements ServerInterceptor {
      * Each connection may make one unary call at a time without a charge, so that strangers that fill the anonymous
      * share keep nobody from logging in. A call of the gateway has a connection to itself.
      */
-    private static boolean isFree(
-            MethodDescriptor<?, ?> method, ClientCredentials credentials, @Nullable Http2Call http2) {
-        return method.getType() == MethodType.UNARY
-                && credentials.token().length() <= MAX_FREE_TOKEN_CHARS
-                && (http2 == null || http2.tryTakeFreeCall());
+    private static boolean isFree(AuthorizedCall<?, ?> call, @Nullable Http2Call http2) {
+        return call.getMethodDescriptor().getType() == MethodType.UNARY
+                && call.credentials().token().length() <= MAX_FREE_TOKEN_CHARS
+                && (http2 == null || http2.tryTakeFreeCall(call.charged().account()));
     }
 
     /** Passes the allowed requests on. The service sees a refused call as a cancelled one. */

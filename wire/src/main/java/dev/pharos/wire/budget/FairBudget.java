@@ -193,6 +193,12 @@ public final class FairBudget {
             }
         }
 
+        public boolean isClosed() {
+            synchronized (FairBudget.this) {
+                return isClosed;
+            }
+        }
+
         /** Releases all that the account holds. */
         @Override
         public void close() {
