@@ -13,8 +13,10 @@ import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.validation.RangeQueryMapper;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
@@ -85,27 +87,44 @@ public final class ReadCost {
         return query.revision() > 0 && query.revision() < view.revision();
     }
 
-    /** Returns whether estimating the memory of a transaction is quick enough for an event loop. */
+    /** Returns whether a transaction visits few enough keys to be estimated, and read, on an event loop. */
     static boolean isQuick(TxnRequest txn, ReadView view) {
-        return keysToVisit(txn.getSuccessList(), view) + keysToVisit(txn.getFailureList(), view) <= MAX_QUICK_KEYS;
+        return visit(txn, view, MAX_QUICK_KEYS) >= 0;
     }
 
-    private static long keysToVisit(List<RequestOp> branch, ReadView view) {
-        long keys = 0;
-        for (RequestOp operation : branch) {
-            if (operation.hasRequestTxn()) {
-                TxnRequest nested = operation.getRequestTxn();
-                keys += keysToVisit(nested.getSuccessList(), view) + keysToVisit(nested.getFailureList(), view);
-            } else if (!operation.getRequestRange().getRangeEnd().isEmpty()) {
-                RangeQuery query = RangeQueryMapper.of(operation.getRequestRange());
-                if (isPast(query, view)) {
-                    keys += MAX_QUICK_KEYS + 1;
-                } else if (!isLookup(query, view)) {
-                    keys += count(query.range(), view);
+    /** Returns how many of the allowed visits are left; negative if there are too few. */
+    private static long visit(TxnRequest txn, ReadView view, long allowed) {
+        long left = allowed;
+        for (Compare compare : txn.getCompareList()) {
+            left = visit(compare.getKey(), compare.getRangeEnd(), view, left);
+        }
+        for (List<RequestOp> branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+            for (RequestOp operation : branch) {
+                RangeRequest range = operation.getRequestRange();
+                if (operation.hasRequestTxn()) {
+                    left = visit(operation.getRequestTxn(), view, left);
+                } else if (range.getRevision() > 0) {
+                    // Old values are on the disk, and the newest revision may be an old one by the time of the read.
+                    return -1;
+                } else if (!range.getCountOnly()) {
+                    left = visit(range.getKey(), range.getRangeEnd(), view, left);
                 }
             }
         }
-        return keys;
+        return left;
+    }
+
+    /** Deleted keys are visited like live ones, and the index doesn't count them. */
+    private static long visit(ByteString key, ByteString end, ReadView view, long allowed) {
+        if (end.isEmpty()) {
+            return allowed;
+        }
+        long left = allowed;
+        IndexCursor entry = view.cursor(KeyRange.from(key, end));
+        while (left >= 0 && entry.next()) {
+            left--;
+        }
+        return left;
     }
 
     private static boolean readsValues(RangeQuery query) {

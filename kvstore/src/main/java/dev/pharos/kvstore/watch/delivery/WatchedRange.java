@@ -32,8 +32,8 @@ final class WatchedRange implements RangeItem {
     /** Set while a span is being delivered if its events need too much memory. */
     private boolean overflowed;
 
-    /** Whether a collected event is without its previous pair; null until a watcher has asked. */
-    private @Nullable Boolean hasGaps;
+    /** The newest collected event of each kind that is without its previous pair; null until a watcher has asked. */
+    private @Nullable List<SharedEvent> gaps;
 
     WatchedRange(WatchStreamState stream, KeyRange range) {
         this.stream = stream;
@@ -129,21 +129,35 @@ final class WatchedRange implements RangeItem {
         if (single == null || !watcher.has(WatchFlag.PREVIOUS)) {
             return false;
         }
-        List<SharedEvent> events = collected == null ? List.of(single) : collected.events;
-        if (hasGaps == null) {
-            hasGaps = events.stream().anyMatch(event -> event.needsPrevious() || event.isPreviousTooLarge());
+        if (gaps == null) {
+            gaps = newestGaps(collected == null ? List.of(single) : collected.events);
         }
-        return hasGaps
-                && events.stream()
-                        .anyMatch(event ->
-                                isGap.test(event) && event.revision() >= watcher.position() && watcher.wants(event));
+        for (SharedEvent event : gaps) {
+            if (isGap.test(event) && event.revision() >= watcher.position() && watcher.wants(event)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns at most four events, so that the work for a watcher doesn't grow with the events. */
+    private static List<SharedEvent> newestGaps(List<SharedEvent> events) {
+        List<SharedEvent> newest = new ArrayList<>();
+        for (SharedEvent event : events) {
+            if (event.needsPrevious() || event.isPreviousTooLarge()) {
+                newest.removeIf(
+                        older -> older.isPut() == event.isPut() && older.needsPrevious() == event.needsPrevious());
+                newest.add(event);
+            }
+        }
+        return newest;
     }
 
     void clear() {
         single = null;
         collected = null;
         overflowed = false;
-        hasGaps = null;
+        gaps = null;
     }
 
     /** Adds the collected events whose previous pairs haven't been looked up yet. */
