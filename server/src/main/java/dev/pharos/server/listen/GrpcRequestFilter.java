@@ -54,13 +54,16 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         this.endedCalls = endedCalls;
         this.accountKey = grpc.connection().newKey();
         grpc.connection().addListener(new Http2ConnectionAdapter() {
-            /** gRPC would keep the stream for as long as the client likes (RFC 9113, 8.1). */
+            /**
+             * gRPC would keep the stream for as long as the client likes (RFC 9113, 8.1), and with it the parsed
+             * request of an admitted call.
+             */
             @Override
             public void onStreamHalfClosed(Http2Stream stream) {
                 ChannelHandlerContext ctx = context;
                 if (ctx != null
                         && stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
-                        && charge(ctx, stream).isOverdrawn()) {
+                        && (!(stream.getProperty(accountKey) instanceof Account account) || account.isOverdrawn())) {
                     ctx.executor().execute(() -> {
                         ChannelFuture unused =
                                 grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
@@ -72,7 +75,6 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
             @Override
             public void onStreamClosed(Http2Stream stream) {
                 if (stream.removeProperty(accountKey) instanceof Account account) {
-
                     account.release(CALL_BYTES);
                 }
             }
@@ -96,14 +98,13 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         }
     }
 
-    private Account charge(ChannelHandlerContext ctx, Http2Stream stream) {
+    private void charge(ChannelHandlerContext ctx, Http2Stream stream) {
         if (ended == null) {
             ended = endedCalls.open(Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
         }
         if (stream.setProperty(accountKey, ended) == null) {
             ended.charge(CALL_BYTES);
         }
-        return ended;
     }
 
     @Override
