@@ -111,7 +111,14 @@ final class UnavailablePorts {
                         found.remove(earlier.get(0));
                     }
                     found.put(bind, reason);
-                    foundAt.put(bind, now);
+                    // All of a section expire together, or they would renew each other.
+                    foundAt.put(
+                            bind,
+                            earlier.stream()
+                                    .filter(other -> NAMED.equals(reason) && NAMED.equals(known.get(other)))
+                                    .mapToLong(other -> foundAt.getOrDefault(other, now))
+                                    .findFirst()
+                                    .orElse(now));
                 });
             }
         }

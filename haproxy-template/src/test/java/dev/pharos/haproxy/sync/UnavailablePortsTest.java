@@ -70,13 +70,14 @@ final class UnavailablePortsTest {
                 .hasSize(1);
         for (int host = 2; host < 20; host++) {
             String next = "127.0.0." + host + ":0";
-            assertThat(ports.findBeforeReload(RUNNING, "frontend a\n  bind " + next + "\n", 0)
+            assertThat(ports.findBeforeReload(RUNNING, "frontend a\n  bind " + next + "\n", host)
                             .keySet())
                     .hasSizeLessThan(9)
                     .extracting(Bind::address)
                     .contains(next);
         }
-        assertThat(ports.areFreeAgain(1)).isFalse();
+        assertThat(ports.areFreeAgain(20)).isFalse();
         assertThat(ports.areFreeAgain(GUESS)).isTrue();
+        assertThat(ports.known()).isEmpty();
     }
 }
