@@ -60,6 +60,8 @@ final class ClaimHistory implements AutoCloseable {
         this.keys = keys;
         this.cache = PrefixCache.open(client, folder(), cacheFiles.keys(folder()));
         cache.addListener(update -> whenChanged.run());
+        // The cache only counts as ready after its listeners have got the first state.
+        CompletableFuture<?> unused = cache.ready().thenRun(whenChanged);
     }
 
     private String folder() {
