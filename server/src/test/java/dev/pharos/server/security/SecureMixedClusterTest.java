@@ -212,9 +212,12 @@ class SecureMixedClusterTest {
         return "hash " + hash.getHash() + " at revision " + hash.getHeader().getRevision();
     }
 
-    /** Waits until the member has applied all that is committed. etcd checks credentials against what it has. */
+    /**
+     * Waits until an etcd member has applied all that is committed: it checks credentials against what it has. Pharos
+     * catches up by itself, and refuses this call.
+     */
     private static void catchUp(UserClient member) {
-        member.call("Txn", "success {request_txn {}}");
+        assertThat(member.outcome("Txn", "success {request_txn {}}")).isIn("OK", "user name is empty");
     }
 
     private static StatusResponse status(UserClient member) {
