@@ -94,7 +94,9 @@ final class AcquisitionAttempt {
                     } else {
                         onEnqueued(new Enqueued(lease, response.getHeader()), key, response);
                     }
-                }));
+                }))
+                // Drops the response: it has the value of the lock's owner, which a waiter isn't charged for.
+                .thenRun(() -> {});
     }
 
     private void onEnqueued(Enqueued enqueued, ByteString key, TxnResponse response) {
