@@ -196,9 +196,11 @@ final class AccessRules {
         authorizer.require(Access.WRITE, queueOf(name));
     }
 
-    /** The service itself reports a missing key. */
+    /** The service itself reports a missing key, but may create a lease before that. */
     private static void checkOwnKey(Authorizer authorizer, ByteString key) {
-        if (!key.isEmpty()) {
+        if (key.isEmpty()) {
+            authorizer.requireUser();
+        } else {
             authorizer.require(Access.WRITE, KeyRange.from(key, ByteString.EMPTY));
         }
     }
