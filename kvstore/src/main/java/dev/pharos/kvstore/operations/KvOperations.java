@@ -220,18 +220,25 @@ public final class KvOperations {
     public CompletionStage<TxnResponse> txn(TxnRequest request, MemoryReservation reservation) {
         return after(quota.check(request), () -> {
             int operations = TxnValidator.validateOperations(request, maxTxnOperations);
-            return operations <= MAX_OPERATIONS_ON_EVENT_LOOP
-                            && ReadCost.isQuick(request, member.store().view())
-                    ? executeTxn(request, reservation)
-                    : CompletableFuture.supplyAsync(() -> executeTxn(request, reservation), workers.of(tenant))
-                            .thenCompose(answer -> answer);
+            if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP
+                    && ReadCost.isQuick(request, member.store().view())) {
+                return executeTxn(request, reservation, Runnable::run);
+            }
+            Executor worker = workers.of(tenant);
+            return CompletableFuture.supplyAsync(() -> executeTxn(request, reservation, worker), worker)
+                    .thenCompose(answer -> answer);
         });
     }
 
-    private CompletionStage<TxnResponse> executeTxn(TxnRequest request, MemoryReservation reservation) {
+    /** @param reader runs a read-only transaction once the state is fresh enough */
+    private CompletionStage<TxnResponse> executeTxn(
+            TxnRequest request, MemoryReservation reservation, Executor reader) {
         TxnValidator.validateKeys(request);
         if (TxnValidator.isReadOnly(request)) {
-            return measure(Read.TXN, () -> executeReadOnlyTxn(request, reservation));
+            Freshness freshness = Freshness.of(TxnValidator.isSerializable(request));
+            return measure(
+                    Read.TXN,
+                    () -> awaitFreshness(freshness).thenComposeAsync(ready -> read(request, reservation), reader));
         }
         if (quota.isClosedFor(request)) {
             return noSpace();
@@ -247,12 +254,6 @@ public final class KvOperations {
 
     private static <T> CompletionStage<T> noSpace() {
         return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NO_SPACE));
-    }
-
-    private CompletionStage<TxnResponse> executeReadOnlyTxn(TxnRequest request, MemoryReservation reservation) {
-        CompletableFuture<Void> fresh = awaitFreshness(Freshness.of(TxnValidator.isSerializable(request)));
-        Executor executor = ReadCost.isQuick(request, member.store().view()) ? Runnable::run : workers.of(tenant);
-        return fresh.thenComposeAsync(ready -> read(request, reservation), executor);
     }
 
     private CompletionStage<TxnResponse> read(TxnRequest request, MemoryReservation reservation) {

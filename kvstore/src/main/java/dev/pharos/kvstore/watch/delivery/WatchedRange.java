@@ -87,7 +87,6 @@ final class WatchedRange implements RangeItem {
         if (overflowed) {
             return false;
         }
-
         if (single == null) {
             single = event;
             return true;
