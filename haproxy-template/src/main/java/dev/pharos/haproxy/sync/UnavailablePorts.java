@@ -9,7 +9,6 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,8 +34,13 @@ final class UnavailablePorts {
 
     private final boolean isChild;
     private final String inUse = inUse();
-    private Map<Bind, String> known = Map.of();
-    private final Map<Bind, Long> foundAt = new HashMap<>();
+    private final Map<Bind, Finding> findings = new LinkedHashMap<>();
+
+    private record Finding(String reason, long foundAt) {
+        boolean isOnlyNamed() {
+            return reason.equals(NAMED);
+        }
+    }
 
     /**
      * Creates the object without known addresses.
@@ -86,8 +90,8 @@ final class UnavailablePorts {
     Map<Bind, String> findBeforeReload(String running, String wanted, long now) {
         List<Bind> bound = HaproxyConfig.of(running).binds();
         return find(running, wanted, now, bind -> {
-            List<Bind> failed = ofSameSection(known, bind);
-            if (failed.stream().map(known::get).anyMatch(NAMED::equals)) {
+            List<Bind> failed = ofSameSection(bind);
+            if (failed.stream().map(findings::get).anyMatch(Finding::isOnlyNamed)) {
                 // The probe says nothing about this section, which could otherwise fail a reload with each new port.
                 return Optional.of(NAMED);
             }
@@ -99,56 +103,55 @@ final class UnavailablePorts {
 
     private Map<Bind, String> find(String running, String wanted, long now, Function<Bind, Optional<String>> check) {
         areFreeAgain(now);
-        Map<Bind, String> found = new LinkedHashMap<>(known);
         Set<String> passed = new HashSet<>();
-        found.keySet().forEach(bind -> passed.add(bind.address()));
+        findings.keySet().forEach(bind -> passed.add(bind.address()));
         List<Bind> bound = HaproxyConfig.of(running).binds();
+        Map<Bind, String> found = new LinkedHashMap<>();
         for (Bind bind : HaproxyConfig.of(wanted).binds()) {
             if (passed.add(bind.address()) && bound.stream().noneMatch(bind::isSameAs)) {
-                check.apply(bind).ifPresent(reason -> {
-                    List<Bind> earlier = ofSameSection(found, bind);
-                    if (earlier.size() >= MAX_PER_SECTION) {
-                        found.remove(earlier.get(0));
-                    }
-                    found.put(bind, reason);
-                    // All of a section expire together, or they would renew each other.
-                    foundAt.put(
-                            bind,
-                            earlier.stream()
-                                    .filter(other -> NAMED.equals(reason) && NAMED.equals(known.get(other)))
-                                    .mapToLong(other -> foundAt.getOrDefault(other, now))
-                                    .findFirst()
-                                    .orElse(now));
-                });
+                check.apply(bind).ifPresent(reason -> found.put(bind, reason));
             }
         }
-        known = found;
-        return found;
+        found.forEach((bind, reason) -> remember(bind, new Finding(reason, now)));
+        return known();
     }
 
-    private static List<Bind> ofSameSection(Map<Bind, String> binds, Bind bind) {
-        return binds.keySet().stream()
+    private void remember(Bind bind, Finding finding) {
+        List<Bind> earlier = ofSameSection(bind);
+        // What HAProxy has said of a section expires at once, or its ports would renew each other.
+        findings.put(
+                bind,
+                earlier.stream()
+                        .map(findings::get)
+                        .filter(other -> other.isOnlyNamed() && finding.isOnlyNamed())
+                        .findFirst()
+                        .orElse(finding));
+        if (earlier.size() >= MAX_PER_SECTION) {
+            findings.remove(earlier.get(0));
+        }
+    }
+
+    private List<Bind> ofSameSection(Bind bind) {
+        return findings.keySet().stream()
                 .filter(other -> other.section().label().equals(bind.section().label()))
                 .toList();
     }
 
-    /** Returns the addresses that were found last. */
+    /** Returns the addresses that are unavailable, with the reasons. */
     Map<Bind, String> known() {
-        return known;
+        Map<Bind, String> reasons = new LinkedHashMap<>();
+        findings.forEach((bind, finding) -> reasons.put(bind, finding.reason()));
+        return reasons;
     }
 
     /** Returns whether HAProxy may be able to bind one of the addresses again, and forgets those. */
     boolean areFreeAgain(long now) {
-        Map<Bind, String> left = new LinkedHashMap<>(known);
-        boolean areFree = left.keySet().removeIf(bind -> {
-            boolean isOver = now - foundAt.getOrDefault(bind, now) >= GUESS.toNanos();
-            return NAMED.equals(known.get(bind))
+        return findings.entrySet().removeIf(entry -> {
+            boolean isOver = now - entry.getValue().foundAt() >= GUESS.toNanos();
+            return entry.getValue().isOnlyNamed()
                     ? isOver
-                    : (isOver && !isChild) || obstacle(bind).isEmpty();
+                    : (isOver && !isChild) || obstacle(entry.getKey()).isEmpty();
         });
-        known = left;
-        foundAt.keySet().retainAll(left.keySet());
-        return areFree;
     }
 
     private static Optional<String> obstacle(Bind bind) {
