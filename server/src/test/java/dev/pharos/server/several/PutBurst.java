@@ -12,7 +12,11 @@ import java.util.concurrent.ExecutionException;
 
 /** Sends many puts in a short time. */
 final class PutBurst {
-    private static final int AT_ONCE = 64;
+    private static final int MAX_WAITING = 64;
+
+    /** Within the share that a member with a small heap gives to one connection. */
+    private static final int MAX_WAITING_BYTES = 4 << 20;
+
     private static final int KEYS = 500;
     private static final int ATTEMPTS = 3;
 
@@ -36,7 +40,7 @@ final class PutBurst {
 
     private long run(int puts) {
         for (int put = 0; put < puts; put++) {
-            if (waiting.size() == AT_ONCE) {
+            if (waiting.size() == MAX_WAITING || waiting.size() * value.size() >= MAX_WAITING_BYTES) {
                 acknowledge(waiting.remove());
             }
             waiting.add(send(PutRequest.newBuilder()
