@@ -32,25 +32,24 @@
   </developers>
 
   <modules>
-    <module>bom</module>
-    <module>testkit</module>
+    <module>packaging/bom</module>
+    <module>testing/testkit</module>
     <module>wire</module>
     <module>raft</module>
     <module>kvstore</module>
-    <module>console</module>
     <module>server</module>
-    <module>testservers</module>
+    <module>testing/testservers</module>
     <module>client</module>
     <module>recipes</module>
-    <module>client-shaded</module>
+    <module>packaging/client-shaded</module>
     <module>discovery-client</module>
     <module>haproxy-template</module>
     <module>agent</module>
     <module>spring</module>
-    <module>console-tests</module>
+    <module>testing/console-tests</module>
     <module>samples</module>
-    <module>etcdctl</module>
-    <module>benchmarks</module>
+    <module>cli</module>
+    <module>testing/benchmarks</module>
   </modules>
 
   <properties>
@@ -150,11 +149,6 @@
       <dependency>
         <groupId>dev.pharos</groupId>
         <artifactId>pharos-kvstore</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.pharos</groupId>
-        <artifactId>pharos-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -383,7 +377,7 @@
           <version>3.5.4</version>
           <configuration>
             <argLine>
-              "@${maven.multiModuleProjectDirectory}/bin/jvm.options" -ea -Dio.netty.leakDetection.level=simple
+              "@${maven.multiModuleProjectDirectory}/bin/libexec/jvm.options" -ea -Dio.netty.leakDetection.level=simple
               ${test.memory} ${test.jvm}
             </argLine>
             <forkCount>${test.forks}</forkCount>
@@ -526,7 +520,7 @@
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
+          <configLocation>${maven.multiModuleProjectDirectory}/packaging/checkstyle.xml</configLocation>
           <!-- Listed explicitly, because the default includes generated sources. -->
           <sourceDirectories>
             <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
@@ -558,8 +552,8 @@
     <profile>
       <id>full</id>
       <modules>
-        <module>spring-samples</module>
-        <module>spring-tests</module>
+        <module>samples/spring</module>
+        <module>testing/spring-tests</module>
       </modules>
       <properties>
         <chosen.tests>long &amp; !campaign</chosen.tests>
@@ -581,7 +575,7 @@
       </properties>
     </profile>
 
-    <!-- mvn -pl benchmarks -Pbenchmarks package: builds the jar with the benchmarks, without running tests. -->
+    <!-- mvn -pl testing/benchmarks -Pbenchmarks package: builds the jar with the benchmarks, without running tests. -->
     <profile>
       <id>benchmarks</id>
       <properties>
@@ -652,12 +646,12 @@
       </build>
     </profile>
 
-    <!-- mvn -Pdist package: builds the packages in dist/target, and for each module its sources, Javadoc and SBOM.
+    <!-- mvn -Pdist package: builds the packages in packaging/dist/target, and for each module its sources, Javadoc and SBOM.
          mvn -Pdist verify also tries the packages. Neither runs the tests of the other modules. -->
     <profile>
       <id>dist</id>
       <modules>
-        <module>dist</module>
+        <module>packaging/dist</module>
       </modules>
       <properties>
         <skipTests>true</skipTests>

@@ -26,10 +26,6 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
-      <artifactId>pharos-console</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.pharos</groupId>
       <artifactId>pharos-raft</artifactId>
     </dependency>
     <dependency>

@@ -1,7 +1,6 @@
 package dev.pharos.server.console;
 
-import dev.pharos.console.ConsoleFiles;
-import dev.pharos.console.ConsoleFiles.StaticFile;
+import dev.pharos.server.console.ConsoleFiles.StaticFile;
 import dev.pharos.server.console.page.PageException;
 import dev.pharos.server.http.exchange.CompleteHttpResponse;
 import dev.pharos.server.http.exchange.ExchangeListener;

@@ -181,7 +181,7 @@ class LauncherTest {
                 .contains("-Pquick", "server,etcdctl,haproxy-template,agent,samples");
         assertThat(root.resolve("target/distribution/lib"))
                 .isDirectoryContaining("glob:**/pharos-server-1.jar")
-                .isDirectoryContaining("glob:**/pharos-etcdctl-1.jar");
+                .isDirectoryContaining("glob:**/pharos-cli-1.jar");
     }
 
     /** The result is the same for Ctrl-C and other interruptions. */

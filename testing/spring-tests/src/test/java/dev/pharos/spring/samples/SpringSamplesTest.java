@@ -1,0 +1,253 @@
+package dev.pharos.spring.samples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.pharos.client.Client;
+import dev.pharos.server.embedded.LocalMemberAddress;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two services, a gateway and three members, each a process of its own. */
+@Tag("long")
+@Timeout(600)
+class SpringSamplesTest {
+    private static final String NO_RETRY = "--spring.cloud.loadbalancer.retry.enabled=false";
+    private static final String OPEN = "two orders are open";
+
+    private final List<Process> processes = new ArrayList<>();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final List<String> failures = new CopyOnWriteArrayList<>();
+    private final AtomicInteger calls = new AtomicInteger();
+    private final ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
+    private final List<List<String>> memberCommands = new ArrayList<>();
+    private final List<String> endpoints = new ArrayList<>();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path folder;
+
+    private record Program(Process process, Path log) {
+        String output() throws IOException {
+            return Files.readString(log, StandardCharsets.ISO_8859_1);
+        }
+
+        void awaitOutput(String text) {
+            await(text + " in " + log).until(() -> {
+                boolean wasAlive = process.isAlive();
+                boolean found = output().contains(text);
+                assertThat(found || wasAlive).as(output()).isTrue();
+                return found;
+            });
+        }
+
+        void stop() throws InterruptedException {
+            process.destroy();
+            process.waitFor();
+        }
+
+        void kill() throws InterruptedException {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @BeforeAll
+    static void waitPatiently() {
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(3));
+    }
+
+    @AfterEach
+    void stopAll() throws InterruptedException {
+        caller.shutdownNow();
+        for (Process process : processes) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void no_call_fails_while_instances_and_members_are_restarted_and_killed() throws Exception {
+        List<Program> members = startCluster();
+        int port = LocalMemberAddress.reservePort();
+        Program first = application("orders");
+        Program gateway = application("gateway", "--server.port=" + port);
+        first.awaitOutput("Registered orders");
+        Program strictShop = application("shop", NO_RETRY, "--spring.application.name=strict-shop");
+        Program shop = application("shop");
+        strictShop.awaitOutput("Registered strict-shop");
+        shop.awaitOutput("Registered shop");
+        gateway.awaitOutput("Registered gateway");
+        String root = "http://127.0.0.1:" + port;
+        await().until(() -> get(root + "/shop/rest").equals(OPEN));
+        Future<?> unused = caller.scheduleWithFixedDelay(() -> callAll(root), 0, 20, TimeUnit.MILLISECONDS);
+
+        // A rolling restart needs no retries, even while members die.
+        members.get(0).kill();
+        Program second = application("orders");
+        second.awaitOutput("Registered orders");
+        members.set(0, start(memberCommands.get(0)));
+        first.awaitOutput("sending reminders");
+        first.stop();
+        second.awaitOutput("now leads orders");
+        awaitMoreCalls();
+        assertThat(strictShop.output()).contains("failed: 0").doesNotContain("a call failed");
+        strictShop.stop();
+
+        // A crash does.
+        members.get(1).kill();
+        Program third = application("orders");
+        third.awaitOutput("Registered orders");
+        awaitMoreCalls();
+        second.kill();
+        third.awaitOutput("now leads orders");
+
+        for (Program member : members) {
+            member.kill();
+        }
+        awaitMoreCalls();
+        for (List<String> command : memberCommands) {
+            start(command);
+        }
+        try (Client client = Client.connect(endpoints.toArray(String[]::new))) {
+            await().ignoreExceptions()
+                    .until(() -> client.kv().put("config/orders/status", OPEN + ", one is late") != null);
+        }
+        await().until(() -> get(root + "/shop/feign").endsWith("one is late"));
+
+        assertThat(failures).isEmpty();
+        assertThat(shop.output()).contains("failed: 0").doesNotContain("a call failed");
+    }
+
+    @Test
+    void a_packed_application_runs_with_its_embedded_server() throws Exception {
+        int port = LocalMemberAddress.reservePort();
+        Program orders = application("orders", "--pharos.embedded.enabled=true", "--pharos.embedded.port=" + port);
+        orders.awaitOutput("Registered orders");
+
+        assertThat(get("http://127.0.0.1:" + port + "/ui/")).contains("<title>");
+        orders.stop();
+        assertThat(orders.output())
+                .contains("server listens at http://127.0.0.1:" + port, "Deregistered orders")
+                .doesNotContain("ERROR");
+    }
+
+    @Test
+    void the_readme_shows_the_code_of_the_samples() throws IOException {
+        String readme = Files.readString(Path.of("../../README.md"));
+        String section = readme.substring(readme.indexOf("## Spring Boot")).split("\n## ", -1)[0];
+        String sources =
+                Files.readString(Path.of("../../samples/spring/orders/src/main/java/orders/OrdersApplication.java"))
+                        + Files.readString(Path.of("../../samples/spring/orders/src/main/resources/application.yml"))
+                        + Files.readString(Path.of("../../samples/spring/shop/src/main/java/shop/ShopApplication.java"));
+        List<String> blocks = Pattern.compile("```(?:java|yaml)\n(.*?)```", Pattern.DOTALL)
+                .matcher(section)
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+
+        assertThat(blocks)
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(sources).containsIgnoringWhitespaces(block.split("\n\n", -1)));
+    }
+
+    private void callAll(String root) {
+        for (String path : List.of("/orders/status", "/shop/rest", "/shop/feign")) {
+            String answer = get(root + path);
+            if (!answer.startsWith(OPEN)) {
+                failures.add(path + ": " + answer);
+            }
+        }
+        calls.incrementAndGet();
+    }
+
+    private void awaitMoreCalls() {
+        int before = calls.get();
+        await().until(() -> calls.get() > before + 20);
+    }
+
+    /** Returns the body, or what went wrong. */
+    private String get(String url) {
+        try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                    .timeout(Duration.ofMinutes(1))
+                    .build();
+            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        } catch (IOException | InterruptedException failure) {
+            return failure.toString();
+        }
+    }
+
+    private List<Program> startCluster() throws IOException {
+        List<String> peers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            endpoints.add("http://127.0.0.1:" + LocalMemberAddress.reservePort());
+            peers.add("http://127.0.0.1:" + LocalMemberAddress.reservePort());
+        }
+        List<Program> members = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            memberCommands.add(List.of(
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    "dev.pharos.server.ServerMain",
+                    "--name=m" + i,
+                    "--data-dir=" + folder.resolve("m" + i),
+                    "--listen-client-urls=" + endpoints.get(i),
+                    "--advertise-client-urls=" + endpoints.get(i),
+                    "--listen-peer-urls=" + peers.get(i),
+                    "--initial-advertise-peer-urls=" + peers.get(i),
+                    "--initial-cluster=m0=%s,m1=%s,m2=%s".formatted(peers.toArray())));
+            members.add(start(memberCommands.get(i)));
+        }
+        return members;
+    }
+
+    private Program application(String name, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                "-jar",
+                "../../samples/spring/" + name + "/target/" + name + ".jar",
+                "--server.address=127.0.0.1",
+                "--pharos.endpoints=" + String.join(",", endpoints)));
+        command.addAll(List.of(options));
+        return start(command);
+    }
+
+    private Program start(List<String> arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Djava.io.tmpdir=" + folder));
+        command.addAll(arguments);
+        Path log = folder.resolve(processes.size() + ".log");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        processes.add(process);
+        return new Program(process, log);
+    }
+}
