@@ -57,7 +57,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The project has no public home yet. A release refuses these placeholders; see docs/releasing.md. -->
+    <!-- The project has no public home yet. A release refuses these placeholders; see docs/internals/releasing.md. -->
     <pharos.url>https://example.org/pharos</pharos.url>
     <pharos.maintainer>The Pharos authors &lt;pharos@example.org&gt;</pharos.maintainer>
 
@@ -703,7 +703,7 @@
       </build>
     </profile>
 
-    <!-- mvn -Pdist,release verify: also signs the artifacts; see docs/releasing.md. -->
+    <!-- mvn -Pdist,release verify: also signs the artifacts; see docs/internals/releasing.md. -->
     <profile>
       <id>release</id>
       <build>
@@ -722,7 +722,7 @@
                     <requireProperty>
                       <property>pharos.url</property>
                       <regex>(?!.*example\.org).*</regex>
-                      <regexMessage>Set pharos.url and pharos.maintainer; see docs/releasing.md.</regexMessage>
+                      <regexMessage>Set pharos.url and pharos.maintainer; see docs/internals/releasing.md.</regexMessage>
                     </requireProperty>
                   </rules>
                 </configuration>

@@ -1,5 +1,5 @@
 # Takes over a release of Bitnami's etcd chart with "helm upgrade", while its clients work. Read "Move from Bitnami's
-# chart" in docs/kubernetes.md first.
+# chart" in docs/operate/kubernetes.md first.
 
 # The same names and labels, because those of a StatefulSet can't change.
 nameOverride: etcd

@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains how to install, scale, back up and restore.
+# docs/operate/kubernetes.md explains how to install, scale, back up and restore.
 
 # The number of members. Change it with "helm upgrade", not with "kubectl scale".
 replicaCount: 3
@@ -59,7 +59,7 @@ auth:
   existingSecretPasswordKey: password
 
 tls:
-  # The names of secrets with a certificate, its key and the CA. docs/kubernetes.md lists the names that they need.
+  # The names of secrets with a certificate, its key and the CA. docs/operate/kubernetes.md lists the names that they need.
   clientSecret: ""
   peerSecret: ""
   # Allows an installation without peerSecret. Whatever reaches port 2380 then controls the cluster, even with users.

@@ -49,7 +49,7 @@ env:
 {{- end }}
 
 {{- if not (or .Values.tls.peerSecret .Values.tls.insecurePeers) }}
-{{- fail "whatever reaches the peer port would control the cluster: set tls.peerSecret (see docs/kubernetes.md), or tls.insecurePeers=true for a trial or a cluster that already runs without peer TLS" }}
+{{- fail "whatever reaches the peer port would control the cluster: set tls.peerSecret (see docs/operate/kubernetes.md), or tls.insecurePeers=true for a trial or a cluster that already runs without peer TLS" }}
 {{- end }}
 {{- if and .Values.tls.clientCertAuth (not .Values.tls.clientSecret) }}{{ fail "tls.clientCertAuth needs tls.clientSecret" }}{{ end }}
 {{- if and .Release.IsInstall .Values.restore.file (not .Values.restore.claim) }}{{ fail "restore.file needs restore.claim" }}{{ end }}

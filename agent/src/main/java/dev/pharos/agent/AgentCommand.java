@@ -92,7 +92,7 @@ interface AgentCommand {
     /** Only the etcd endpoint. Like etcd's proxy, it answers member lists with its own address. */
     @Command(
             name = "pharos-agent grpc-proxy start",
-            description = "Serves the etcd API in front of a cluster; see docs/agent-etcd.md.")
+            description = "Serves the etcd API in front of a cluster; see docs/use/agent-etcd.md.")
     final class GrpcProxy implements AgentCommand {
         @Mixin
         final ClusterFlags cluster = new ClusterFlags();
@@ -119,7 +119,7 @@ interface AgentCommand {
     /** A forwarder of TCP connections. */
     @Command(
             name = "pharos-agent gateway start",
-            description = "Forwards TCP connections to the members; see docs/agent-etcd.md.")
+            description = "Forwards TCP connections to the members; see docs/use/agent-etcd.md.")
     final class Gateway implements AgentCommand {
         @Mixin
         final ClusterFlags.Members members = new ClusterFlags.Members();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "pharos-agent",
         description = {
-            "Serves the etcd API and DNS to the programs of this machine, and registers them; see docs/agent.md.",
+            "Serves the etcd API and DNS to the programs of this machine, and registers them; see docs/use/agent.md.",
             "\"pharos-agent grpc-proxy start\" and \"pharos-agent gateway start\" replace those commands of etcd."
         })
 final class AgentOptions implements AgentCommand {

@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code docs/compatibility.md} lists exactly the commands and flags of etcdctl and etcdutl. */
+/** Checks that {@code docs/reference/compatibility.md} lists exactly the commands and flags of etcdctl and etcdutl. */
 final class CompatibilityTableTest {
-    private static final Path PAGE = Path.of("..", "docs", "compatibility.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "compatibility.md");
     private static final Pattern LITERAL = Pattern.compile("`([^`]+)`");
     private static final Set<String> STATES = Set.of("complete", "partial", "accepted", "differs", "no");
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces every secret of three members and their clients, as docs/security.md describes it, under load. */
+/** Replaces every secret of three members and their clients, as docs/operate/security.md describes it, under load. */
 @Tag("long")
 @Timeout(300)
 final class RotationTest {

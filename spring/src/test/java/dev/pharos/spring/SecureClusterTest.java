@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** An application works over TLS with no more than the grants in {@code docs/spring.md}. */
+/** An application works over TLS with no more than the grants in {@code docs/use/spring.md}. */
 @Timeout(120)
 class SecureClusterTest extends ApplicationFixture {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -120,7 +120,7 @@ class SecureClusterTest extends ApplicationFixture {
                     .join();
             auth.grantRole(role.build(), TIMEOUT).join();
         }
-        GRANT.matcher(Files.readString(Path.of("../docs/spring.md")))
+        GRANT.matcher(Files.readString(Path.of("../docs/use/spring.md")))
                 .results()
                 .forEach(
                         grant -> auth.grantPermission(toRequest(grant), TIMEOUT).join());

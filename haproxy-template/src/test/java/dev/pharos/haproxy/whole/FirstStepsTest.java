@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/haproxy.md} like a new user. */
+/** Follows {@code docs/use/haproxy.md} like a new user. */
 @Timeout(120)
 @Tag("long")
 final class FirstStepsTest {
-    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "haproxy.md");
+    private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "use", "haproxy.md");
 
     @TempDir
     private Path folder;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The proxy has no more than the grants in {@code docs/haproxy.md}, and one of its services is hostile. */
+/** The proxy has no more than the grants in {@code docs/use/haproxy.md}, and one of its services is hostile. */
 @Timeout(120)
 @Tag("long")
 final class TenantsTest {
@@ -128,7 +128,7 @@ final class TenantsTest {
                         .join();
                 auth.grantRole(role.build(), TIMEOUT).join();
             }
-            Matcher grant = GRANT.matcher(Files.readString(Path.of("../docs/haproxy.md")));
+            Matcher grant = GRANT.matcher(Files.readString(Path.of("../docs/use/haproxy.md")));
             while (grant.find()) {
                 var permission = Permission.newBuilder()
                         .setPermType(Permission.Type.valueOf(grant.group(1).toUpperCase(Locale.ROOT)))

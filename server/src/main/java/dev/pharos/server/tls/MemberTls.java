@@ -129,7 +129,7 @@ public final class MemberTls implements AutoCloseable {
     public void warnOfOpenPeerPort() {
         if (hasOpenPeerPort()) {
             log.warn("authentication is enabled, but the peer port needs no certificate: whatever reaches it controls"
-                            + " the cluster; use https peer URLs and --peer-trusted-ca-file, see docs/security.md")
+                            + " the cluster; use https peer URLs and --peer-trusted-ca-file, see docs/operate/security.md")
                     .write();
         }
     }

@@ -50,7 +50,7 @@ class V2ApiTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/curl")), "skipped: curl is not installed");
         V2Client v2 = start(1);
         Await.until("the cluster version", () -> v2.get("/keys").index() == 3);
-        List<String> guide = Files.readAllLines(Path.of("../docs/v2.md"));
+        List<String> guide = Files.readAllLines(Path.of("../docs/reference/v2.md"));
         int commands = 0;
         for (int line = 0; line < guide.size(); line++) {
             if (guide.get(line).startsWith("    $ curl ")) {

@@ -1,7 +1,7 @@
 /**
  * <b>What lives here.</b> JMH benchmarks of the other modules.
  *
- * <p><b>Where it stands.</b> At the top: it may use everything, and nothing uses it. {@code docs/performance.md}
+ * <p><b>Where it stands.</b> At the top: it may use everything, and nothing uses it. {@code docs/reference/performance.md}
  * contains the results and explains what limits them.
  *
  * <p><b>Thread.</b> The threads of JMH.

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds and runs the applications in docs/client.md outside of this source tree, with a separate local repository. */
+/** Builds and runs the applications in docs/use/client.md outside of this source tree, with a separate local repository. */
 @Timeout(600)
 @Tag("long")
 final class ApplicationsTest {
@@ -73,7 +73,7 @@ final class ApplicationsTest {
     /** Returns the first code block of this language in the documentation that contains the text. */
     private static String documented(String language, String text) throws IOException {
         Matcher blocks = Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
-                .matcher(Files.readString(ROOT.resolve("docs/client.md")));
+                .matcher(Files.readString(ROOT.resolve("docs/use/client.md")));
         return blocks.results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(text))

@@ -29,7 +29,7 @@ import java.util.zip.GZIPInputStream;
 
 /**
  * The page of the proxies: what each {@code haproxy-template --publish NAME} has written to the registry, and for one
- * generation the keys that led to it. {@code docs/console-api.md} describes the keys.
+ * generation the keys that led to it. {@code docs/reference/console-api.md} describes the keys.
  */
 final class HaproxyPage {
     private static final int MAX_PROXIES = 200;

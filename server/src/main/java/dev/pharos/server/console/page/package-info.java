@@ -1,6 +1,6 @@
 /**
  * <b>What lives here.</b> The data of the console's pages as JSON, one class for each page, and Prometheus' discovery.
- * {@link dev.pharos.server.console.page.PageRenderer} finds a page by its name; {@code docs/console-api.md} describes
+ * {@link dev.pharos.server.console.page.PageRenderer} finds a page by its name; {@code docs/reference/console-api.md} describes
  * them.
  *
  * <p><b>Where it stands.</b> Between the console's HTTP handlers and the store. Pages only read, and only through a

@@ -236,11 +236,11 @@ export default {
   'For the past, only leases with keys are known, without the time that they had left.':
     '对于过去的时刻，只能显示带有键的租约，且没有剩余时间。',
   'The cluster has no leader': '集群没有领导者',
-  'Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operations.md.':
-    '在超过半数的投票成员运行且互相连通之前，写入都会失败。请启动已停止的成员。如果它们已无法恢复，请参阅 docs/operations.md 中的“Lost quorum”。',
+  'Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operate/operations.md.':
+    '在超过半数的投票成员运行且互相连通之前，写入都会失败。请启动已停止的成员。如果它们已无法恢复，请参阅 docs/operate/operations.md 中的“Lost quorum”。',
   'Member {member} is unreachable': '成员 {member} 不可达',
-  'Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operations.md.':
-    '请检查它是否在运行，以及它的对等 URL {urls} 是否可达。如果它已无法恢复，请参阅 docs/operations.md 中的“Replace a dead member”。',
+  'Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operate/operations.md.':
+    '请检查它是否在运行，以及它的对等 URL {urls} 是否可达。如果它已无法恢复，请参阅 docs/operate/operations.md 中的“Replace a dead member”。',
   'Member {member} was added, but has never started': '成员 {member} 已添加，但从未启动',
   'Start it at {urls}, or remove it:': '请在 {urls} 启动它，或将其移除：',
   'Member {member} is {entries} entries behind': '成员 {member} 落后 {entries} 条日志',

@@ -1,7 +1,7 @@
 /**
  * <b>What lives here.</b> The comparison with etcd: {@link dev.pharos.benchmarks.compare.CompareMain} starts each
  * server in turn on this machine, runs the same loads against both and prints the table of medians for
- * {@code docs/performance.md}.
+ * {@code docs/reference/performance.md}.
  *
  * <p><b>Where it stands.</b> At the top, above {@code load}. Nothing uses it.
  *

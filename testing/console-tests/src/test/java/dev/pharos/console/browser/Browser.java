@@ -200,7 +200,7 @@ final class Browser implements AutoCloseable {
         assertThat(isTooWide).as("%s scrolls sideways", view()).isEqualTo(false);
     }
 
-    /** Saves a picture in {@code target/screenshots}; {@code docs/console.md} shows some of them. */
+    /** Saves a picture in {@code target/screenshots}; {@code docs/operate/console.md} shows some of them. */
     void screenshot(String name) throws IOException {
         Path folder = Files.createDirectories(Path.of("target", "screenshots"));
         Files.write(folder.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));

@@ -10,11 +10,11 @@ const freeSpace = status => `etcdctl compact ${status.revision} && etcdctl defra
 const PROBLEMS = {
   'no-leader': () => ({
     title: t('The cluster has no leader'),
-    step: t('Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operations.md.'),
+    step: t('Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operate/operations.md.'),
   }),
   'member-unreachable': details => ({
     title: t('Member {member} is unreachable', details),
-    step: t('Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operations.md.', details),
+    step: t('Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operate/operations.md.', details),
   }),
   'member-not-started': details => ({
     title: t('Member {member} was added, but has never started', details),
