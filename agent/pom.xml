@@ -56,6 +56,10 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -119,7 +123,7 @@
           </additionalClasspathElements>
         </configuration>
       </plugin>
-      <!-- The folder that bin/pharos-agent starts from. The manifest of our jar lists the others. -->
+      <!-- The folder that bin/pharos agent starts from. The manifest of our jar lists the others. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

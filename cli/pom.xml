@@ -13,7 +13,7 @@
   <artifactId>pharos-cli</artifactId>
 
   <name>Pharos Command Line</name>
-  <description>The command lines of operators: etcdctl for running members, etcdutl for their files, pharos-discover for services.</description>
+  <description>The command lines of operators: etcdctl for running members, etcdutl for their files, pharos services for services.</description>
 
   <dependencies>
     <dependency>
@@ -31,6 +31,10 @@
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-wire</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -69,7 +73,7 @@
 
   <build>
     <plugins>
-      <!-- The folder that bin/etcdctl, bin/etcdutl and bin/pharos-discover start from. The manifest of our jar lists
+      <!-- The folder that bin/etcdctl, bin/etcdutl and bin/pharos services start from. The manifest of our jar lists
            the others. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -71,7 +71,7 @@
 
   <build>
     <plugins>
-      <!-- The folder that samples/run and bin/pharos-demo start from. The manifest of our jar lists the
+      <!-- The folder that samples/run and bin/pharos demo start from. The manifest of our jar lists the
            others. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

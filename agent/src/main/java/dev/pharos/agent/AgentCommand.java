@@ -1,5 +1,7 @@
 package dev.pharos.agent;
 
+import dev.pharos.client.ConnectionFlags;
+
 import dev.pharos.agent.dns.DnsRecords;
 import dev.pharos.agent.listen.TcpGateway;
 import dev.pharos.client.model.Endpoint;
@@ -29,6 +31,8 @@ interface AgentCommand {
      */
     AgentLifecycle start() throws IOException;
 
+
+
     /**
      * Parses a command line. {@link CommandLine#getCommand} of the result is an {@code AgentCommand}.
      *
@@ -55,8 +59,9 @@ interface AgentCommand {
                 .getCommandSpec()
                 .addOption(OptionSpec.builder("-h", "--help")
                         .usageHelp(true)
-                        .description("show this help")
-                        .build());
+                        .description("show this help").build())
+.addOption(OptionSpec.builder("--version").versionHelp(true).description("show the version").build());
+
         List<String> flags = arguments;
         if (!(command instanceof AgentOptions)) {
             boolean isStart = arguments.size() > 1 && arguments.get(1).equals("start");
@@ -91,7 +96,7 @@ interface AgentCommand {
 
     /** Only the etcd endpoint. Like etcd's proxy, it answers member lists with its own address. */
     @Command(
-            name = "pharos-agent grpc-proxy start",
+            name = "pharos agent grpc-proxy start",
             description = "Serves the etcd API in front of a cluster; see docs/use/agent-etcd.md.")
     final class GrpcProxy implements AgentCommand {
         @Mixin
@@ -109,7 +114,7 @@ interface AgentCommand {
             endpoint.advertisedUrl = EndpointFlags.given(endpoint.advertisedUrl).orElse(address);
             AgentLifecycle parts = new AgentLifecycle();
             parts.start(() -> {
-                parts.openEndpoint(endpoint, address, cluster.connectForProxy(cluster.members.urls()), dataDir);
+                parts.openEndpoint(endpoint, address, cluster.connectForProxy(cluster.urls()), dataDir);
                 AgentLifecycle.LOG.log(System.Logger.Level.INFO, "started gRPC proxy at {0}", address);
             });
             return parts;
@@ -118,11 +123,11 @@ interface AgentCommand {
 
     /** A forwarder of TCP connections. */
     @Command(
-            name = "pharos-agent gateway start",
+            name = "pharos agent gateway start",
             description = "Forwards TCP connections to the members; see docs/use/agent-etcd.md.")
     final class Gateway implements AgentCommand {
         @Mixin
-        final ClusterFlags.Members members = new ClusterFlags.Members();
+        final ClusterFlags.Common cluster = new ClusterFlags.Common(ConnectionFlags.LOCATION);
 
         @Option(names = "--listen-addr", paramLabel = "HOST:PORT", description = "address for clients")
         String address = EndpointFlags.DEFAULT_ADDRESS;
@@ -145,7 +150,7 @@ interface AgentCommand {
                         System.Logger.Level.WARNING,
                         "--trusted-ca-file has no effect; the clients check the members' certificates");
             }
-            List<SrvRecord> targets = members.find().stream()
+            List<SrvRecord> targets = cluster.members().stream()
                     .map(member -> {
                         Endpoint endpoint = Endpoint.parse(member.url());
                         if (endpoint.path().isPresent()) {

@@ -1,4 +1,5 @@
 package dev.pharos.agent;
+import dev.pharos.wire.BuildInfo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -18,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The main class of {@code bin/pharos-agent}. It exits with 1 if it can't start, and with 2 for a wrong command line.
+ * The main class of {@code bin/pharos agent}. It exits with 1 if it can't start, and with 2 for a wrong command line.
  */
 public final class AgentMain {
     /** A field, because a logger that nothing refers to loses its level. */
@@ -37,7 +38,11 @@ public final class AgentMain {
             if (commandLine.isUsageHelpRequested()) {
                 exit(0, FileDescriptor.out, commandLine.getUsageMessage().stripTrailing());
             }
-            AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
+            if (commandLine.isVersionHelpRequested()) {
+ exit(0, FileDescriptor.out, BuildInfo.current().line());
+}
+AgentLifecycle.LOG.log(System.Logger.Level.INFO, "starting the agent of Pharos {0}", BuildInfo.current());
+AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
             notifySystemd();
             new CountDownLatch(1).await();
@@ -47,13 +52,13 @@ public final class AgentMain {
                     2,
                     FileDescriptor.err,
                     // What follows an unknown option, such as --password, may be a secret.
-                    "pharos-agent: " + String.valueOf(unknown.getMessage()).replaceFirst("(?s)(=|', ').*", "'")
+                    "pharos agent: " + String.valueOf(unknown.getMessage()).replaceFirst("(?s)(=|', ').*", "'")
                             + (similar.isEmpty() ? "" : "; did you mean " + similar + "?")
                             + "\n--help lists the options.");
         } catch (ParameterException | IllegalArgumentException invalid) {
-            exit(2, FileDescriptor.err, "pharos-agent: " + invalid.getMessage() + "\n--help lists the options.");
+            exit(2, FileDescriptor.err, "pharos agent: " + invalid.getMessage() + "\n--help lists the options.");
         } catch (IOException failure) {
-            exit(1, FileDescriptor.err, "pharos-agent: " + failure.getMessage());
+            exit(1, FileDescriptor.err, "pharos agent: " + failure.getMessage());
         }
     }
 

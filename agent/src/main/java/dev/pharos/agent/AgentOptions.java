@@ -14,10 +14,10 @@ import picocli.CommandLine.Option;
 
 /** The command line of the agent. */
 @Command(
-        name = "pharos-agent",
+        name = "pharos agent",
         description = {
             "Serves the etcd API and DNS to the programs of this machine, and registers them; see docs/use/agent.md.",
-            "\"pharos-agent grpc-proxy start\" and \"pharos-agent gateway start\" replace those commands of etcd."
+            "\"pharos agent grpc-proxy start\" and \"pharos agent gateway start\" replace those commands of etcd."
         })
 final class AgentOptions implements AgentCommand {
     @Mixin

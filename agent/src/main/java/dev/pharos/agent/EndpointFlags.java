@@ -1,8 +1,14 @@
 package dev.pharos.agent;
 
+import java.time.Instant;
+import dev.pharos.wire.tls.PemFiles;
+import java.nio.file.Files;
+import dev.pharos.wire.tls.CertificateAuthority;
+import java.net.InetAddress;
+
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
-import dev.pharos.agent.listen.SelfSignedCertificate;
+
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.proxy.ProxyMembers;
 import dev.pharos.client.kv.Namespace;
@@ -231,7 +237,7 @@ final class EndpointFlags {
         Path keyFile = given(key).map(Path::of).orElse(folder.resolve("key.pem"));
         if (given(certificate).isEmpty()) {
             int years = (int) requirePositive("--self-signed-cert-validity", selfSignedYears);
-            SelfSignedCertificate.ensure(certificateFile, keyFile, listenAddress.getAddress(), years);
+            selfSign(certificateFile, keyFile, listenAddress.getAddress(), years);
         }
         return Optional.of(new ProxyTls(new ProxyTls.Options(
                 certificateFile,
@@ -256,4 +262,17 @@ final class EndpointFlags {
                 .map(version -> version.replace("TLS", "TLSv"))
                 .toList();
     }
+
+/** Creates a certificate for loopback and an address, unless there is one that hasn't expired. */
+private static void selfSign(Path certificate, Path key, InetAddress address, int years) throws IOException {
+  if (Files.exists(certificate) && PemFiles.loadCertificates(certificate)[0].getNotAfter().toInstant().isAfter(Instant.now())) {
+     return;
+  }
+  List<String> hosts = List.of("localhost", "127.0.0.1", "::1", address.getHostAddress());
+  try {
+    CertificateAuthority.write(CertificateAuthority.selfSigned(hosts, Duration.ofDays(365L * years)), certificate, key);
+  } catch (IllegalStateException failure) {
+    throw new IOException("--auto-tls " + failure.getMessage() + "; use --cert-file and --key-file", failure);
+  }
+}
 }

@@ -82,7 +82,7 @@ final class NodeAgent {
 
     private void open() throws IOException {
         Optional<InetSocketAddress> dnsAddress = AgentLifecycle.parseAddress("--dns-addr", options.dnsAddress);
-        String urls = options.cluster.members.urls();
+        String urls = options.cluster.urls();
         own(timer::shutdown);
         lockDataDir();
         Optional<EtcdProxy> proxy = openEndpoint(urls);

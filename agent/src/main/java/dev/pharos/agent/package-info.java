@@ -1,5 +1,5 @@
 /**
- * <b>What lives here.</b> The program {@code pharos-agent}: its commands, their options, and {@link
+ * <b>What lives here.</b> The program {@code pharos agent}: its commands, their options, and {@link
  * dev.pharos.agent.NodeAgent}, which assembles it.
  *
  * <p><b>Where it stands.</b> On top. It knows the cluster only through the client, so it also works with etcd.

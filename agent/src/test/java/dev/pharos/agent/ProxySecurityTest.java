@@ -10,7 +10,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.tls.CertificateAuthority;
+import dev.pharos.wire.tls.CertificateAuthority;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.tls.PemFiles.Identity;

@@ -68,10 +68,8 @@ public final class Client implements AutoCloseable {
      * @see ClientBuilder#environment
      */
     public static Client fromEnvironment() {
-        Map<String, String> environment = new HashMap<>(System.getenv());
-        environment.putIfAbsent("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
-        return builder().environment(environment).build();
-    }
+        return ConnectionFlags.of(Map.of(), System.getenv()).builder().build();
+}
 
     public static ClientBuilder builder() {
         return new ClientBuilder();

@@ -71,50 +71,19 @@ public final class ClientBuilder {
     }
 
     /**
-     * Reads the endpoints, the TLS files and the credentials from the variables of {@code etcdctl}, as far as they are
-     * set. Their names are {@code ETCDCTL_} and {@code ENDPOINTS}, {@code CACERT}, {@code CERT}, {@code KEY}, {@code
-     * USER}, {@code PASSWORD}, {@code PASSWORD_FILE}, {@code AUTH_JWT_TOKEN} or {@code TOKEN_FILE}.
-     *
-     * @param environment usually {@code System.getenv()}
-     */
-    public ClientBuilder environment(Map<String, String> environment) {
-        Function<String, Optional<String>> variable =
-                name -> Optional.ofNullable(environment.get("ETCDCTL_" + name)).filter(value -> !value.isEmpty());
-        Function<String, Optional<Path>> file = name -> variable.apply(name).map(Path::of);
-        variable.apply("ENDPOINTS").ifPresent(list -> endpoints(List.of(list.split(",", -1))));
-        TlsOptions files = new TlsOptions(
-                file.apply("CACERT"),
-                file.apply("CERT"),
-                file.apply("KEY"),
-                TlsOptions.Verification.CHECKED,
-                Optional.empty());
-        if (!files.equals(TlsOptions.defaults())) {
-            tls(files);
-        }
-        variable.apply("AUTH_JWT_TOKEN")
-                .<Credentials>map(Credentials.Token::new)
-                .or(() -> file.apply("TOKEN_FILE").map(Credentials.TokenFile::new))
-                .or(() -> variable.apply("USER")
-                        .map(user -> login(user, variable.apply("PASSWORD"), file.apply("PASSWORD_FILE"))))
-                .ifPresent(this::credentials);
-        return this;
+ * Reads the endpoints, the TLS files, the credentials and the timeouts from the variables of {@code etcdctl}, as far as they are set; see {@link ConnectionFlags}.
+ *
+ * @param environment usually {@code System.getenv()}
+ */
+public ClientBuilder environment(Map<String, String> environment) {
+    ConnectionFlags flags = ConnectionFlags.of(Map.of(), environment);
+    if (flags.value("endpoints").or(() -> flags.value("discovery-srv")).isPresent()) {
+        endpoints(flags.members().stream().map(ConnectionFlags.Member::url).toList());
     }
+    return flags.configure(this);
+}
 
-    private static Credentials login(String user, Optional<String> password, Optional<Path> passwordFile) {
-        if (password.isPresent()) {
-            return new Credentials.UserPassword(user, password.get());
-        }
-        int colon = user.indexOf(':');
-        if (colon >= 0) {
-            return new Credentials.UserPassword(user.substring(0, colon), user.substring(colon + 1));
-        }
-        return new Credentials.PasswordFile(
-                user,
-                passwordFile.orElseThrow(() -> new IllegalArgumentException(
-                        "the user " + user + " has no password: write NAME:PASSWORD, or set ETCDCTL_PASSWORD_FILE")));
-    }
-
-    /**
+/**
      * Sets the timeout of one connection attempt and of a login. The default is 2 seconds. Calls have their own
      * timeout.
      */

@@ -8,7 +8,7 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.server.resources.ResourceCloser;
-import dev.pharos.server.tls.CertificateAuthority;
+import dev.pharos.wire.tls.CertificateAuthority;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;

@@ -155,7 +155,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 options.cacheFolder().map(folder -> folder.resolve("all.services")));
     }
 
-    /** Returns the operations for operators; {@code bin/pharos-discover} is their command line. */
+    /** Returns the operations for operators; {@code bin/pharos services} is their command line. */
     public DiscoveryAdmin admin() {
         return new DiscoveryAdmin(client.kv(), client.leases(), keys);
     }

@@ -71,7 +71,7 @@ final class DemoTest {
     @Test
     void invalid_arguments_print_the_usage() throws IOException, InterruptedException {
         Process demo = demo("--rounds", "some");
-        assertThat(linesOf(demo)).containsExactly("usage: pharos-demo [--haproxy] [--rounds N] [--plain]");
+        assertThat(linesOf(demo)).containsExactly("usage: pharos demo [--haproxy] [--rounds N] [--plain]");
         assertThat(demo.waitFor()).isEqualTo(2);
     }
 

@@ -1,4 +1,7 @@
 package dev.pharos.server;
+import java.time.Duration;
+import java.util.Locale;
+import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.server.config.ConfigReader;
@@ -18,6 +21,7 @@ import java.util.Map;
 /** The server program {@code pharos}: reads its configuration, then runs a member until a signal stops it. */
 public final class ServerMain {
     private static final String NAME_CACHE_SECONDS = "2";
+private static final String STANDARD_ERROR = "2";
 
     private ServerMain() {}
 
@@ -53,8 +57,14 @@ public final class ServerMain {
         public Void options(Options result) {
             ServerLog log = ServerLog.open(result.options().diagnostics().log());
             JulBridge.install(log);
+log.info("starting Pharos").with("pharos-version", BuildInfo.current().version()).with("git-sha", BuildInfo.current().commit()).write();
             result.notices().forEach(logEntry -> log.write(logEntry.level(), logEntry.message(), logEntry.fields()));
-            new ServerProcess(result.options(), environment, log).run();
+            new ServerProcess(result.options(), environment, log).run(() -> {
+  if (System.getProperty("pharos.terminals", "").contains(STANDARD_ERROR)) {
+     boolean unused = log.flush(Duration.ofSeconds(1));
+     console.err().print(StartupLog.forTerminal(result.options()));
+  }
+});
             return null;
         }
 
@@ -68,13 +78,14 @@ public final class ServerMain {
 
         @Override
         public Void version(ShowVersion version) {
-            console.out().println("etcd Version: " + EtcdVersions.SERVER);
-            console.out().println("Git SHA: pharos");
-            console.out().println("Go Version: none (Java " + Runtime.version().feature() + ")");
-            console.out()
-                    .println("Go OS/Arch: " + System.getProperty("os.name").toLowerCase(java.util.Locale.ROOT) + "/"
-                            + System.getProperty("os.arch"));
-            console.exit(0);
+            BuildInfo build = BuildInfo.current();
+String machine = System.getProperty("os.arch", "").replace("aarch64", "arm64");
+console.out().println("etcd Version: " + EtcdVersions.SERVER);
+console.out().println("Git SHA: " + (build.commit().isEmpty() ? "Not provided" : build.commit()));
+console.out().println("Go Version: none (Java " + Runtime.version().feature() + ")");
+console.out().println("Go OS/Arch: " + System.getProperty("os.name", "").toLowerCase(Locale.ROOT) + "/" + machine);
+console.out().println(build.line());
+console.exit(0);
             return null;
         }
 

@@ -32,7 +32,7 @@ final class ServerProcess {
     }
 
     /** Runs the member. Never returns: the process ends by the signal, which its parent process can see. */
-    void run() {
+    void run(Runnable onReady) {
         try {
             rejectUnsupportedOptions();
             activateFailpoints();
@@ -42,6 +42,7 @@ final class ServerProcess {
                     KvServer.start(options, log, this::onFailure, WarmUp.start(WarmUpEndpoint::open, MAX_WARM_UP));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(server, notifier), "shutdown"));
             notifier.ready();
+onReady.run();
             new CountDownLatch(1).await();
         } catch (InterruptedException | RuntimeException | Error failure) {
             String reason = String.valueOf(failure.getMessage());

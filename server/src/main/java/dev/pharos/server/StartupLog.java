@@ -1,4 +1,5 @@
 package dev.pharos.server;
+import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
@@ -56,7 +57,24 @@ final class StartupLog {
                 .write();
     }
 
-    private static List<String> texts(List<ServerUrl> urls) {
+    /** Returns the plain lines with which a start ends on a terminal. */
+static String forTerminal(ServerOptions options) {
+    List<ServerUrl> urls = options.member().urls().listenClient();
+    String url = reachable(urls.get(0));
+    String console = options.member().urls().listenClientHttp().stream().findFirst().map(StartupLog::reachable).orElse(url);
+    boolean isDefault = url.matches("http://(localhost|127\\.0\\.0\\.1):2379");
+    return "\nPharos " + BuildInfo.current() + " is ready. Ctrl-C stops it.\n"
+       + "  clients  " + String.join(", ", texts(urls)) + "\n"
+       + (options.service().http().console() && console.startsWith("http") ? "  console  " + console + "/ui/\n" : "")
+       + "  try      etcdctl" + (isDefault ? "" : " --endpoints " + url) + " put greeting hello\n"
+       + "           pharos help\n\n";
+}
+
+private static String reachable(ServerUrl listening) {
+    return listening.toString().replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:");
+}
+
+private static List<String> texts(List<ServerUrl> urls) {
         return urls.stream().map(ServerUrl::toString).toList();
     }
 }

@@ -1,5 +1,16 @@
 package dev.pharos.haproxy.command;
 
+import dev.pharos.client.Client;
+import dev.pharos.client.ConnectionFlags;
+import picocli.CommandLine.Model.OptionSpec;
+import java.util.ArrayList;
+import java.util.List;
+import dev.pharos.client.ClientBuilder;
+import picocli.CommandLine.Model.CommandSpec;
+import java.util.HashMap;
+import java.util.Map;
+import picocli.CommandLine.Spec;
+
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.SyncPipeline;
 import dev.pharos.haproxy.sync.SyncTarget;
@@ -9,6 +20,9 @@ import picocli.CommandLine.Option;
 
 /** The options of all commands. */
 final class CommonOptions {
+private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
+
+private final List<OptionSpec> connection = new ArrayList<>();
     @ArgGroup(validate = false, heading = "%nThe registry:%n")
     RegistryOptions registry = new RegistryOptions();
 
@@ -25,7 +39,22 @@ final class CommonOptions {
             description = "for so long a command that looks once waits for the registry (${DEFAULT-VALUE})")
     Duration timeout = Duration.ofSeconds(30);
 
-    TemplateRenderer renderer() {
+    @Spec(Spec.Target.MIXEE)
+void addConnectionFlags(CommandSpec command) {
+for (ConnectionFlags.Definition flag : ConnectionFlags.ALL) {
+  connection.add(OptionSpec.builder("--" + flag.name()).type(flag.label().isEmpty() ? Boolean.class : String.class).paramLabel(flag.label()).description(flag.description()).build());
+}
+connection.forEach(command::addOption);
+}
+
+Client connect() {
+Map<String, String> given = new HashMap<>();
+connection.stream().filter(option -> option.getValue() != null).forEach(option -> given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
+ClientBuilder builder = ConnectionFlags.of(given, System.getenv()).builder();
+return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
+}
+
+TemplateRenderer renderer() {
         return files.renderer(
                 program.stats != null
                         ? program.stats

@@ -46,7 +46,7 @@ final class ExplainCommand implements Callable<Integer> {
             RegistrySnapshot snapshot = sight.snapshot();
             ServiceSnapshot serviceSnapshot = snapshot.members(service);
             if (serviceSnapshot.isEmpty()) {
-                out.println("the registry has no service " + service + "; 'pharos-discover list' shows all");
+                out.println("the registry has no service " + service + "; 'pharos services list' shows all");
                 return 1;
             }
             out.println(service + ": " + serviceSnapshot);

@@ -1,4 +1,5 @@
 package dev.pharos.haproxy.command;
+import dev.pharos.wire.BuildInfo;
 
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
@@ -24,10 +25,12 @@ public final class HaproxyTemplateCommands {
             .description("say this")
             .build();
 
-    /** Executes a command. Returns the exit code: 0 for success, 1 for an error, 2 for invalid arguments. */
+    private static final OptionSpec VERSION = OptionSpec.builder("--version").versionHelp(true).description("show the version").build();
+
+/** Executes a command. Returns the exit code: 0 for success, 1 for an error, 2 for invalid arguments. */
     public static int execute(String[] arguments, PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(
-                        CommandSpec.forAnnotatedObject(new Root()).addOption(HELP))
+                        CommandSpec.forAnnotatedObject(new Root()).addOption(HELP).addOption(VERSION).version(BuildInfo.current().line()))
                 .addSubcommand(new RunCommand())
                 .addSubcommand(new CheckCommand())
                 .addSubcommand(new ExplainCommand())
@@ -54,7 +57,7 @@ public final class HaproxyTemplateCommands {
 
     private static String[] withCommand(String[] arguments, CommandLine line) {
         boolean isNamed = arguments.length > 0
-                && (line.getSubcommands().containsKey(arguments[0]) || arguments[0].matches("-h|--help"));
+                && (line.getSubcommands().containsKey(arguments[0]) || arguments[0].matches("-h|--help|--version"));
         if (isNamed) {
             return arguments;
         }

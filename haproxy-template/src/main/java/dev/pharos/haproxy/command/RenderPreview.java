@@ -31,7 +31,7 @@ final class RenderPreview implements AutoCloseable {
 
     private RenderPreview(RegistryCacheFiles cacheFiles, CommonOptions options) {
         this.cacheFiles = cacheFiles;
-        this.client = options.registry.connect();
+        this.client = options.connect();
         this.registry = new LiveRegistrySource(client, options.registry.source(cacheFiles), debouncer::signal);
         this.renderer = options.renderer();
     }

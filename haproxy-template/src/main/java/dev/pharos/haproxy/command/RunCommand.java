@@ -147,7 +147,7 @@ final class RunCommand implements Callable<Integer> {
     private int follow(StateFolder state) throws IOException, InterruptedException {
         Debouncer debouncer = new Debouncer(quiet, max);
         SyncStatus syncStatus = new SyncStatus();
-        try (Client client = options.registry.connect();
+        try (Client client = options.connect();
                 LiveRegistrySource registry = new LiveRegistrySource(
                         client, options.registry.source(options.files.cacheFiles()), debouncer::signal);
                 SyncTarget target = options.target(debouncer::signal)) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.LogManager;
 
-/** Main class of {@code pharos-demo}. Exits with 0 if no call has failed, and otherwise with 1. */
+/** Main class of {@code pharos demo}. Exits with 0 if no call has failed, and otherwise with 1. */
 public final class Demo {
     private static final int USAGE_ERROR = 2;
 
@@ -18,7 +18,7 @@ public final class Demo {
         DemoOptions options = parse(arguments);
         if (options.hasHaproxy() && HaproxyFrontend.installed().isEmpty()) {
             System.err.println(
-                    "pharos-demo: haproxy was not found in PATH or /usr/sbin; install it, or omit --haproxy");
+                    "pharos demo: haproxy was not found in PATH or /usr/sbin; install it, or omit --haproxy");
             System.exit(USAGE_ERROR);
         }
         // Log messages of clients about killed servers would disturb the page.
@@ -29,7 +29,7 @@ public final class Demo {
         try {
             isSuccessful = run(options) == 0;
         } catch (DemoFailedException failure) {
-            System.err.println("pharos-demo: " + failure.getMessage());
+            System.err.println("pharos demo: " + failure.getMessage());
         } finally {
             cleanedUp.countDown();
         }
@@ -61,7 +61,7 @@ public final class Demo {
     /** Returns the number of failed calls. */
     private static long run(DemoOptions options) {
         EventLog log = new EventLog(options.isLive() ? line -> {} : System.out::println);
-        try (TemporaryFolder folder = TemporaryFolder.create("pharos-demo");
+        try (TemporaryFolder folder = TemporaryFolder.create("pharos demo");
                 ClusterProcesses cluster = new ClusterProcesses(folder.path());
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoints());
                 ServiceProcesses shop =

@@ -15,7 +15,7 @@ record DemoOptions(int rounds, boolean isLive, boolean hasHaproxy) {
     private static final Duration LIVE_PAUSE = Duration.ofSeconds(3);
     private static final Duration PLAIN_PAUSE = Duration.ofSeconds(1);
 
-    static final String USAGE = "usage: pharos-demo [--haproxy] [--rounds N] [--plain]";
+    static final String USAGE = "usage: pharos demo [--haproxy] [--rounds N] [--plain]";
 
     /**
      * Parses the arguments.

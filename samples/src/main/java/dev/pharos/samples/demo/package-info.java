@@ -1,5 +1,5 @@
 /**
- * <b>What lives here.</b> The demo {@code pharos-demo}, which shows that clients notice no failure when members of the
+ * <b>What lives here.</b> The demo {@code pharos demo}, which shows that clients notice no failure when members of the
  * registry and instances of services die. {@code Demo} starts Pharos members, the instances of two services and a
  * client. {@code Scenario} kills and replaces them, and {@code StatusPage} shows their state.
  *

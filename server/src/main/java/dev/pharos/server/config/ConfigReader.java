@@ -121,7 +121,7 @@ public final class ConfigReader {
 
     private void rejectOtherPrograms(List<String> arguments) {
         if (!arguments.isEmpty() && Set.of("gateway", "grpc-proxy").contains(arguments.get(0))) {
-            log.add(LogLevel.FATAL, arguments.get(0) + " is a command of bin/pharos-agent");
+            log.add(LogLevel.FATAL, arguments.get(0) + " is a command of bin/pharos agent");
             throw new ConfigExitException(new ConfigResult.Failure(1, "", log.entries()));
         }
     }

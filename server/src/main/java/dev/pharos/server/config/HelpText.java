@@ -6,14 +6,14 @@ final class HelpText {
     static final String USAGE = """
             Usage:
 
-              pharos [flags]
+              pharos [server] [flags]
                 Start a member.
 
               pharos --version
                 Show the version.
 
-              pharos -h | --help
-                Show all flags.
+              pharos help server
+                Show all flags. "pharos help" lists the other commands.
 
               pharos --config-file FILE
                 Start a member with the options in a file. Other flags and variables are ignored.

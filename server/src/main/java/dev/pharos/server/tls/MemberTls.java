@@ -1,5 +1,7 @@
 package dev.pharos.server.tls;
 
+import dev.pharos.wire.tls.CertificateAuthority;
+
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;

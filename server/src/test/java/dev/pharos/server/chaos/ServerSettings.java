@@ -1,5 +1,7 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.jvm.NativeFolder;
+
 import dev.pharos.testkit.jvm.TestJvm;
 import java.io.File;
 import java.nio.file.Path;

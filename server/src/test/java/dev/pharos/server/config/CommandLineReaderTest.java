@@ -97,7 +97,7 @@ class CommandLineReaderTest {
         ConfigResult.Failure failure = TestConfigReader.refused("gateway", "start");
         assertThat(failure.exitCode()).isEqualTo(1);
         assertThat(TestConfigReader.messages(failure.notices()))
-                .containsExactly("gateway is a command of bin/pharos-agent");
+                .containsExactly("gateway is a command of bin/pharos agent");
     }
 
     @Test

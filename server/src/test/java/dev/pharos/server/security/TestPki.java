@@ -1,7 +1,7 @@
 package dev.pharos.server.security;
 
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.tls.CertificateAuthority;
+import dev.pharos.wire.tls.CertificateAuthority;
 import dev.pharos.wire.tls.PemFiles.Identity;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;

@@ -15,7 +15,7 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.ServerMetrics;
 import dev.pharos.server.peer.client.PeerClient;
-import dev.pharos.server.tls.CertificateAuthority;
+import dev.pharos.wire.tls.CertificateAuthority;
 import dev.pharos.server.tls.MemberTls;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.tls.TestCertificate;

@@ -1,9 +1,10 @@
 package dev.pharos.server.console.cluster;
+import dev.pharos.wire.BuildInfo;
 
 import static java.util.Objects.requireNonNull;
 
 import com.google.gson.Gson;
-import dev.pharos.kvstore.cluster.EtcdVersions;
+
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.raft.core.RaftStatus;
@@ -90,7 +91,7 @@ public final class MemberReporter implements RequestHandler {
     private MemberReport report(Storage storage, List<Certificate> certificates, List<TrafficSample> samples) {
         RaftStatus raft = member.status();
         return new MemberReport(
-                EtcdVersions.SERVER,
+                "Pharos " + BuildInfo.current(),
                 System.currentTimeMillis(),
                 raft.committed(),
                 raft.applied(),

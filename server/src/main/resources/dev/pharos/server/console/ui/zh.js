@@ -287,7 +287,6 @@ export default {
   'learner': '学习者',
   'Members': '成员',
   'Client URL': '客户端 URL',
-  'etcd version': 'etcd 版本',
   'Entries behind': '落后条数',
   'Store / quota': '存储 / 配额',
   'Disk free': '磁盘剩余',

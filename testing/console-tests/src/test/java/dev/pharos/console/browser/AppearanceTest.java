@@ -153,7 +153,7 @@ class AppearanceTest {
     void empty_pages_say_what_to_type(@TempDir Path folder) throws InterruptedException, IOException {
         try (LocalCluster empty = LocalCluster.start(folder)) {
             browser.open(empty.clientUrl(), "services");
-            browser.awaitText("pharos-discover register orders");
+            browser.awaitText("pharos services register orders");
             browser.screenshot("services-empty");
             browser.click("Locks and elections");
             browser.awaitText("etcdctl lock");

@@ -1,4 +1,7 @@
 package dev.pharos.testkit.jvm;
+
+import java.util.List;
+import java.util.ArrayList;
 import java.util.Objects;
 import java.nio.file.Files;
 
@@ -14,6 +17,19 @@ public final class TestJvm {
     public static final String OPTIONS = "@" + findOptions(Path.of("").toAbsolutePath());
 
     private TestJvm() {}
+
+/**
+ * Returns the command that runs a class of this test's class path. The JVM is tuned for a short life.
+ *
+ * @param options further options of the JVM; the last one of a kind wins
+ */
+public static List<String> command(String mainClass, String... options) {
+  List<String> command = new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+  command.add("-Djava.library.path=" + NativeFolder.path());
+  command.addAll(List.of(options));
+  command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
+  return command;
+}
 
 /** Tests run in the folder of their module, below the top folder. */
 private static Path findOptions(Path folder) {

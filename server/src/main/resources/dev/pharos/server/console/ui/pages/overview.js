@@ -148,7 +148,7 @@ function Members({ members, isPast }) {
       [t('Client URL'), member => member.clientUrls.map(url => member.isSelf || !/^https?:/.test(url)
         ? html`<div class="mono">${url}</div>`
         : html`<div><a class="mono" href="${url}/ui/">${url}</a></div>`)],
-      !isPast && [t('etcd version'), member => member.version ?? '–'],
+      !isPast && [t('Version'), member => member.version ?? '–'],
       !isPast && [t('Entries behind'), member => formatNumber(member.lag), 'number'],
       !isPast && [t('Store / quota'), store, 'number'],
       !isPast && [t('Disk free'), ({ storage }) => (storage ? formatSize(storage.diskFree) : '–'), 'number'],

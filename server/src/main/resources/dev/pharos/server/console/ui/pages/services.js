@@ -36,7 +36,7 @@ async function changeOverride(instance, operation) {
   if (!succeeded) throw new Error(t('Somebody else has just changed this. Cancel, and look at it again.'));
 }
 
-/** Like `pharos-discover`, it keeps the other part of an override, and an expiry ends all of it. */
+/** Like `pharos services`, it keeps the other part of an override, and an expiry ends all of it. */
 function askForOverride(instance, { title, explanation, field, changeOf }) {
   const before = instance.override ?? {};
   confirmChange({
@@ -161,7 +161,7 @@ function NoInstances({ params, status }) {
   }
   return html`<${Empty} title=${status.isRoot ? t('No instance is registered') : t('No instance that you may see is registered')}
     hint=${t('Call DiscoveryClient.register in Java, or register any program:')}
-    command="pharos-discover register ${params.service ?? 'orders'} --port http=8080" />`;
+    command="pharos services register ${params.service ?? 'orders'} --port http=8080" />`;
 }
 
 function Events({ events, status }) {

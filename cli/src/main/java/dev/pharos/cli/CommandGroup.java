@@ -1,0 +1,125 @@
+package dev.pharos.cli;
+import dev.pharos.cli.cluster.ClusterCommand;
+
+import dev.pharos.cli.completion.CompletionNode.Choice;
+import dev.pharos.cli.services.WatchServicesCommand;
+import dev.pharos.cli.services.ListServicesCommand;
+import dev.pharos.cli.services.GrantServiceCommand;
+import dev.pharos.cli.services.ResetInstanceCommand;
+import dev.pharos.cli.runtime.Command;
+import java.util.Comparator;
+import dev.pharos.cli.output.AlignedColumns;
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.services.AdjustInstanceCommand;
+import dev.pharos.cli.services.ServicesContext;
+import dev.pharos.cli.completion.CompletionNode;
+import dev.pharos.cli.arguments.FlagHelp;
+import java.util.stream.Stream;
+import dev.pharos.cli.services.ShowServiceCommand;
+import dev.pharos.cli.services.ServiceSettingsCommand;
+import java.util.ArrayList;
+import dev.pharos.cli.services.register.RegisterServiceCommand;
+import java.util.List;
+import dev.pharos.cli.arguments.Flag;
+import java.util.Optional;
+
+/**
+ * A subcommand of {@code pharos} that has commands of its own.
+ *
+ * @param flags those that all its commands have
+ */
+record CommandGroup(String name, String summary, List<Flag> flags, List<Command> commands) {
+    static final Flag HELP = Flag.bool("help", "print this help").withShorthand('h');
+
+    /** Returns the group of this name. The classes of the others are not loaded. */
+    static Optional<CommandGroup> named(String name) {
+        return switch (name) {
+            case "services" -> Optional.of(services());
+            case "cluster" -> Optional.of(cluster());
+            default -> Optional.empty();
+        };
+    }
+
+    static CommandGroup services() {
+        return new CommandGroup("services",
+            "Shows and manages the services in a registry. Variables such as ETCDCTL_ENDPOINTS set the flags\nfor the connection, too; a flag beats them.",
+            ServicesContext.FLAGS,
+            List.of(new ListServicesCommand(), new ShowServiceCommand(), new WatchServicesCommand(), new RegisterServiceCommand(),
+               AdjustInstanceCommand.drain(), AdjustInstanceCommand.offline(), AdjustInstanceCommand.weight(),
+               new ResetInstanceCommand(), new ServiceSettingsCommand(), new GrantServiceCommand()));
+    }
+
+    static CommandGroup cluster() {
+        return new CommandGroup("cluster", ClusterCommand.SUMMARY, ClusterCommand.FLAGS, ClusterCommand.all());
+    }
+
+    Optional<Command> command(String path) {
+        return commands.stream().filter(command -> command.syntax().path().equals(path)).findFirst();
+    }
+
+    /** Returns the index of the first argument that is neither a flag nor the value of a flag; -1 if there is none. */
+    int commandIndex(List<String> arguments) {
+        int index = 0;
+        while (index < arguments.size()) {
+            String argument = arguments.get(index);
+            if (!argument.startsWith("-")) {
+                return index;
+            }
+            boolean takesNext = flags.stream().anyMatch(flag -> flag.takesValue()
+                            && (argument.equals("--" + flag.name()) || argument.equals("-" + flag.shorthand())));
+            index += takesNext ? 2 : 1;
+        }
+        return -1;
+    }
+
+    String help() {
+        AlignedColumns list = AlignedColumns.indented();
+        commands.forEach(command -> list.row(command.syntax().path(), command.syntax().summary().split("\n", 2)[0]));
+        return """
+                %s
+
+                Usage:
+                  pharos %s COMMAND [flags]
+
+                Commands:
+                %s
+                Flags of all commands:
+                %s
+                Run 'pharos help %2$s COMMAND' for the arguments and flags of a command.
+                """.formatted(summary, name, list, FlagHelp.of(flags));
+    }
+
+    String help(CommandSyntax syntax) {
+        List<Flag> own = new ArrayList<>(syntax.flags());
+        own.add(HELP);
+        own.sort(Comparator.comparing(Flag::name));
+        return """
+                %s
+
+                Usage:
+                  pharos %s %s
+
+                Flags:
+                %s
+                Run 'pharos help %2$s' for the flags of all commands.
+                """.formatted(syntax.summary(), name, (syntax.path() + " [flags] " + syntax.arguments()).strip(), FlagHelp.of(own));
+    }
+
+    /** Returns the group and its commands, for a shell. */
+    List<CompletionNode> completion() {
+        List<CompletionNode> nodes = new ArrayList<>();
+        List<Choice> names = new ArrayList<>();
+        for (Command command : commands) {
+            CommandSyntax syntax = command.syntax();
+            names.add(new Choice(syntax.path(), syntax.summary().split("\n", 2)[0]));
+            nodes.add(new CompletionNode(List.of("pharos", name, syntax.path()), List.of(),
+                choices(Stream.concat(syntax.flags().stream(), flags.stream()))));
+        }
+        nodes.add(0, new CompletionNode(List.of("pharos", name), names, choices(flags.stream())));
+        return nodes;
+    }
+
+    private static List<Choice> choices(Stream<Flag> some) {
+        return some.map(flag -> new Choice("--" + flag.name(), flag.description())).toList();
+    }
+}

@@ -1,0 +1,64 @@
+package dev.pharos.cli.etcdctl.auth;
+
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.ExitCode;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+
+/** {@code auth enable}: turns authentication on, and creates the role {@code root} if it is missing. */
+public final class AuthEnableCommand implements Command {
+    private static final String ROOT = "root";
+
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax("auth enable", "", "Enables authentication");
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        UserArguments.requireCount(0, command.positional(), "auth enable command does not accept any arguments");
+        AuthRpc auth = command.client().rpc().auth();
+        try {
+            try {
+                enable(command, auth);
+            } catch (CallFailedException failure) {
+                if (!failure.is(EtcdError.ROOT_ROLE_MISSING)) {
+                    throw failure;
+                }
+                createRootRole(command, auth);
+                enable(command, auth);
+            }
+        } catch (CallFailedException failure) {
+            throw new ExitException(ExitCode.ERROR, failure);
+        }
+        command.out().line("Authentication Enabled");
+    }
+
+    private static void enable(RunningCommand command, AuthRpc auth) throws InterruptedException {
+        RunningCommand.getResponse(auth.enable(AuthEnableRequest.getDefaultInstance(), command.timeout()));
+    }
+
+    /** Creates the role unless it exists, and grants it to the user {@code root}. */
+    private static void createRootRole(RunningCommand command, AuthRpc auth) throws InterruptedException {
+        try {
+            RunningCommand.getResponse(
+                    auth.addRole(AuthRoleAddRequest.newBuilder().setName(ROOT).build(), command.timeout()));
+        } catch (CallFailedException failure) {
+            if (!failure.is(EtcdError.ROLE_EXISTS)) {
+                throw failure;
+            }
+        }
+        AuthUserGrantRoleRequest grant = AuthUserGrantRoleRequest.newBuilder()
+                .setUser(ROOT)
+                .setRole(ROOT)
+                .build();
+        RunningCommand.getResponse(auth.grantRole(grant, command.timeout()));
+    }
+}

@@ -1,0 +1,40 @@
+package dev.pharos.cli.etcdctl.endpoint;
+
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
+
+/** {@code alarm disarm}: ends all alarms. */
+public final class AlarmDisarmCommand implements Command {
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax("alarm disarm", "", "Disarms all alarms");
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        if (!command.positional().isEmpty()) {
+            throw ExitException.badArguments("alarm disarm command accepts no arguments");
+        }
+        AlarmResponse raised = send(command, AlarmRequest.getDefaultInstance());
+        AlarmResponse.Builder ended = AlarmResponse.newBuilder();
+        for (AlarmMember alarm : raised.getAlarmsList()) {
+            AlarmRequest request = AlarmRequest.newBuilder()
+                    .setAction(AlarmAction.DEACTIVATE)
+                    .setMemberID(alarm.getMemberID())
+                    .setAlarm(alarm.getAlarm())
+                    .build();
+            ended.addAllAlarms(send(command, request).getAlarmsList());
+        }
+        command.format().alarms(ended.build());
+    }
+
+    private static AlarmResponse send(RunningCommand command, AlarmRequest request) throws InterruptedException {
+        return command.await(command.client().rpc().maintenance().alarm(request, command.timeout()));
+    }
+}

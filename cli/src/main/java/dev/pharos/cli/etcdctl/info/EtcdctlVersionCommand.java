@@ -1,0 +1,23 @@
+package dev.pharos.cli.etcdctl.info;
+import dev.pharos.wire.BuildInfo;
+
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.RunningCommand;
+
+/** {@code version}: prints the release of etcd whose behaviour this is. */
+public final class EtcdctlVersionCommand implements Command {
+    private static final String RELEASE = "3.6.6";
+
+    private static final String API = "3.6";
+
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax("version", "", "Prints the version of etcdctl");
+    }
+
+    @Override
+    public void run(RunningCommand command) {
+        command.out().line("etcdctl version: " + RELEASE).line("API version: " + API).line(BuildInfo.current().line());
+    }
+}

@@ -1,0 +1,31 @@
+package dev.pharos.cli.etcdutl.command;
+
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.arguments.ParsedArguments;
+import dev.pharos.cli.etcdutl.console.ToolContext;
+import dev.pharos.cli.etcdutl.datadir.HashKvReader;
+import dev.pharos.cli.etcdutl.output.EtcdutlFormat;
+import java.nio.file.Path;
+
+/** {@code hashkv}: prints the hash of the key-value history in a database file. */
+final class HashKvCommand implements EtcdutlCommand {
+    private static final String REVISION = "rev";
+
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax(
+                "hashkv",
+                "<filename> [flags]",
+                "Prints the KV history hash of a given file",
+                Flag.integer(REVISION, "0", "maximum revision to hash (default: latest revision)"));
+    }
+
+    @Override
+    public void run(ParsedArguments arguments, ToolContext context) {
+        arguments.requirePositional(1);
+        EtcdutlFormat format = EtcdutlFormat.named(arguments.string(EtcdutlCommands.WRITE_OUT));
+        Path file = ToolContext.path(arguments.positional().get(0));
+        context.out().print(format.hash(HashKvReader.read(file, arguments.integer(REVISION))));
+    }
+}

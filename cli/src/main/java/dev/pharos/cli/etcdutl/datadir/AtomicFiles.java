@@ -1,0 +1,74 @@
+package dev.pharos.cli.etcdutl.datadir;
+
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Creates files and directories atomically: under a temporary name first, then renamed and synced. */
+final class AtomicFiles {
+    /** The end of temporary names. Files with such names are deleted, so no other program may use it. */
+    private static final String UNFINISHED = ".etcdutl-unfinished";
+
+    private AtomicFiles() {}
+
+    /** The temporary name of a file or directory. */
+    static Path unfinished(Path target) {
+        return target.resolveSibling(target.getFileName() + UNFINISHED);
+    }
+
+    /** Whether a directory is missing, or holds nothing but leftovers of an interrupted run. */
+    static boolean isUnused(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
+            return true;
+        }
+        return Files.isDirectory(directory) && names(directory).stream().allMatch(name -> name.endsWith(UNFINISHED));
+    }
+
+    /** Creates a directory and its parents, with access for the owner only. */
+    static void create(Path directory) throws IOException {
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** The names in a directory; empty if it is missing. */
+    static List<String> names(Path directory) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            files.forEach(file -> names.add(String.valueOf(file.getFileName())));
+        } catch (NoSuchFileException missing) {
+            return List.of();
+        }
+        return names;
+    }
+
+    /** Renames a file or directory and syncs the parent directory. An existing file is replaced. */
+    static void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync(to.resolveSibling("."));
+    }
+
+    static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Deletes a file or directory with its content, if it exists. */
+    static void delete(Path directory) throws IOException {
+        try {
+            DurableDirectories.remove(directory);
+        } catch (UncheckedIOException failed) {
+            throw failed.getCause();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.pharos.cli.runtime;
+
+import dev.pharos.cli.arguments.CommandSyntax;
+
+/** A command of {@code etcdctl} or {@code pharos services}. An instance is used once. */
+public interface Command {
+    CommandSyntax syntax();
+
+    /**
+     * Runs the command.
+     *
+     * @throws ExitException if the command fails
+     * @throws InterruptedException if the thread is interrupted
+     */
+    void run(RunningCommand command) throws InterruptedException;
+}

@@ -1,0 +1,63 @@
+package dev.pharos.cli.runtime;
+
+import dev.pharos.client.model.CallFailedException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Ends the program with an exit code, and with a line on standard error unless the text is empty. */
+public final class ExitException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final int status;
+    private final String text;
+
+    public ExitException(ExitCode code, String text) {
+        this(code.number(), text);
+    }
+
+    /** For a failed call, about which the program may also print a hint. */
+    public ExitException(ExitCode code, CallFailedException failure) {
+        this(code.number(), ErrorText.of(failure), failure);
+    }
+
+    private ExitException(int status, String text) {
+        this(status, text, null);
+    }
+
+    private ExitException(int status, String text, @Nullable CallFailedException failure) {
+        super(text, failure, false, false);
+        this.status = status;
+        this.text = text;
+    }
+
+    /** Ends the program without printing anything. */
+    public static ExitException silent(int status) {
+        return new ExitException(status, "");
+    }
+
+    /** Passes on the exit code of a child process, with the message of Go's {@code os/exec}. */
+    public static ExitException ofChildProcess(int status) {
+        return new ExitException(status, "exit status " + status);
+    }
+
+    public static ExitException error(String text) {
+        return new ExitException(ExitCode.ERROR, text);
+    }
+
+    public static ExitException badArguments(String text) {
+        return new ExitException(ExitCode.BAD_ARGUMENTS, text);
+    }
+
+    /** The failed call, if that is the reason. */
+    public Optional<CallFailedException> failure() {
+        return getCause() instanceof CallFailedException failure ? Optional.of(failure) : Optional.empty();
+    }
+
+    public int status() {
+        return status;
+    }
+
+    public String text() {
+        return text;
+    }
+}

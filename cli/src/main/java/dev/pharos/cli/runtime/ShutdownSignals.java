@@ -1,0 +1,46 @@
+package dev.pharos.cli.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Lets a command react to SIGINT and SIGTERM. A shutdown hook records the signal, and delays the end of the JVM until
+ * the command has set the exit code. Thread-safe.
+ */
+public final class ShutdownSignals {
+    private final CompletableFuture<Void> received = new CompletableFuture<>();
+    private final CompletableFuture<Integer> exitStatus = new CompletableFuture<>();
+
+    private ShutdownSignals() {}
+
+    public static ShutdownSignals listen() {
+        ShutdownSignals signals = new ShutdownSignals();
+        Thread last = new Thread(signals::onShutdown, "shutdown-signals");
+        Runtime.getRuntime().addShutdownHook(last);
+        return signals;
+    }
+
+    private void onShutdown() {
+        received.complete(null);
+        Runtime.getRuntime().halt(exitStatus.join());
+    }
+
+    public boolean isReceived() {
+        return received.isDone();
+    }
+
+    /** Waits for the response or a signal. */
+    void awaitResponseOrSignal(CompletableFuture<?> response) throws InterruptedException {
+        try {
+            CompletableFuture.anyOf(response, received).get();
+        } catch (ExecutionException failed) {
+            // The call has failed. The caller reads the failure from the future.
+            return;
+        }
+    }
+
+    /** Sets the exit code, and so ends the JVM if a signal was received. */
+    public void end(int status) {
+        exitStatus.complete(status);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.pharos.cli.services;
+
+import dev.pharos.discovery.model.InstanceOverride;
+import dev.pharos.discovery.model.InstanceStatus;
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.services.registry.InstanceRecord;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.RunningCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * {@code drain}, {@code offline} and {@code weight}: override the status or the weight that an instance reports. Each
+ * command changes only its own part of the override, but {@code --for} applies to the whole override.
+ */
+public final class AdjustInstanceCommand implements Command {
+    private static final Flag FOR =
+            Flag.duration("for", "0s", "remove the override after this time; 0s keeps it until a reset");
+    private static final Flag REASON = Flag.string("reason", "", "a note for your colleagues, shown by list and show");
+    private static final Flag AHEAD = Flag.bool("ahead", "accept an instance that isn't registered yet");
+
+    private static final Flag WAIT = Flag.duration(
+            "wait", "0s", "wait at most this long until all programs that follow the service have noticed");
+
+    private final CommandSyntax syntax;
+    private final Optional<InstanceStatus> status;
+
+    private AdjustInstanceCommand(CommandSyntax syntax, Optional<InstanceStatus> status) {
+        this.syntax = syntax;
+        this.status = status;
+    }
+
+    public static AdjustInstanceCommand drain() {
+        return new AdjustInstanceCommand(
+                new CommandSyntax(
+                        "drain",
+                        "SERVICE ID",
+                        "Stops new calls to an instance; calls in progress finish",
+                        AHEAD,
+                        FOR,
+                        REASON,
+                        WAIT),
+                Optional.of(InstanceStatus.DRAINING));
+    }
+
+    public static AdjustInstanceCommand offline() {
+        return new AdjustInstanceCommand(
+                new CommandSyntax(
+                        "offline",
+                        "SERVICE ID",
+                        "Takes an instance out of service for maintenance",
+                        AHEAD,
+                        FOR,
+                        REASON),
+                Optional.of(InstanceStatus.MAINTENANCE));
+    }
+
+    public static AdjustInstanceCommand weight() {
+        return new AdjustInstanceCommand(
+                new CommandSyntax(
+                        "weight",
+                        "SERVICE ID NUMBER",
+                        "Sets the share of calls of an instance; the default is 100",
+                        AHEAD,
+                        FOR,
+                        REASON),
+                Optional.empty());
+    }
+
+    @Override
+    public CommandSyntax syntax() {
+        return syntax;
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        int count = status.isPresent() ? 2 : 3;
+        List<String> positional = ServicesContext.positional(command, count, count);
+        Optional<Integer> weight = status.isPresent() ? Optional.empty() : Optional.of(parseWeight(positional.get(2)));
+        String reason = ServicesContext.optionalString(command, "reason").orElse("");
+        Optional<Duration> time = parseDuration(command);
+        InstanceOverride override = new InstanceOverride(status, weight, reason);
+        try (ServicesContext context = ServicesContext.open(command)) {
+            boolean isChange = command.arguments().isTrue("ahead")
+                    || !isDraining(context.instance(positional.get(0), positional.get(1)));
+            long revision = time.isPresent()
+                    ? context.admin().override(positional.get(0), positional.get(1), override, time.get())
+                    : context.admin().override(positional.get(0), positional.get(1), override);
+            InstanceStatusPrinter.print(context, positional.get(0), positional.get(1));
+            if (isChange && status.equals(Optional.of(InstanceStatus.DRAINING))) {
+                Duration timeout = command.arguments().duration(WAIT.name());
+                if (!timeout.isZero()) {
+                    FollowerSyncWait.await(context, positional.get(0), revision, timeout);
+                }
+            }
+        }
+    }
+
+    /** Programs that follow the service don't acknowledge a drain again if the instance is already draining. */
+    private static boolean isDraining(InstanceRecord record) {
+        return record.instance()
+                .filter(one -> one.status() == InstanceStatus.DRAINING)
+                .isPresent();
+    }
+
+    private static int parseWeight(String text) {
+        try {
+            return Integer.parseInt(text);
+        } catch (NumberFormatException none) {
+            throw ExitException.badArguments("the weight must be an integer: " + text);
+        }
+    }
+
+    private static Optional<Duration> parseDuration(RunningCommand command) {
+        Duration time = command.arguments().duration("for");
+        if (time.isNegative() || (!time.isZero() && time.toSeconds() == 0)) {
+            throw ExitException.badArguments("--for must be at least 1s");
+        }
+        return time.isZero() ? Optional.empty() : Optional.of(Duration.ofSeconds(time.toSeconds()));
+    }
+}

@@ -1,0 +1,26 @@
+package dev.pharos.cli.services;
+
+import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.RunningCommand;
+import java.util.List;
+
+/** {@code reset}: removes the override of an instance. */
+public final class ResetInstanceCommand implements Command {
+    @Override
+    public CommandSyntax syntax() {
+        return new CommandSyntax("reset", "SERVICE ID", "Undoes drain, offline and weight for an instance");
+    }
+
+    @Override
+    public void run(RunningCommand command) throws InterruptedException {
+        List<String> positional = ServicesContext.positional(command, 2, 2);
+        try (ServicesContext context = ServicesContext.open(command)) {
+            if (!context.admin().clearOverride(positional.get(0), positional.get(1))) {
+                // Fails if there is no such instance either, which is probably a typing error.
+                context.instance(positional.get(0), positional.get(1));
+            }
+            InstanceStatusPrinter.print(context, positional.get(0), positional.get(1));
+        }
+    }
+}

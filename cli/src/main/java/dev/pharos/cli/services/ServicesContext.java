@@ -1,0 +1,168 @@
+package dev.pharos.cli.services;
+
+import dev.pharos.cli.runtime.PasswordPrompt;
+import dev.pharos.client.ConnectionFlags;
+import java.util.stream.Stream;
+import dev.pharos.cli.runtime.CommonFlags;
+import java.util.HashMap;
+
+import com.google.gson.JsonElement;
+import dev.pharos.client.Client;
+import dev.pharos.discovery.admin.DiscoveryAdmin;
+import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.services.registry.FollowerSummary;
+import dev.pharos.cli.services.registry.InstanceRecord;
+import dev.pharos.cli.services.registry.RegistryReader;
+import dev.pharos.cli.services.registry.ServiceRecord;
+import dev.pharos.cli.runtime.ExitCode;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** What the commands share: the client, the registry and the output. To be closed by the command. */
+public final class ServicesContext implements AutoCloseable {
+    /** The flags of all commands. */
+public static final List<Flag> FLAGS = Stream.concat(
+   Stream.of(Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry"), CommonFlags.OUTPUT),
+   ConnectionFlags.ALL.stream().map(flag -> flag.label().isEmpty() ? Flag.bool(flag.name(), flag.description()) : Flag.string(flag.name(), "", flag.description()))).toList();
+
+private static final int MAX_LISTED_IDS = 10;
+
+    private final RunningCommand command;
+    private final DiscoveryKeys keys;
+    private final boolean isJson;
+    private final Client client;
+
+    private final Duration timeout;
+
+private ServicesContext(RunningCommand command) {
+  this.command = command;
+  this.isJson = CommonFlags.isJsonOutput(command.arguments());
+  this.keys = new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder")));
+  ConnectionFlags flags = connectionFlags(command);
+  this.timeout = flags.duration("command-timeout").orElseThrow();
+  this.client = flags.builder().build();
+}
+
+/**
+ * Checks the flags. It connects and logs in on first use, so no server has to be available yet.
+ *
+ * @throws IllegalArgumentException if a flag is invalid
+ */
+public static ServicesContext open(RunningCommand command) {
+  return new ServicesContext(command);
+}
+
+private static ConnectionFlags connectionFlags(RunningCommand command) {
+  ConnectionFlags flags = ConnectionFlags.of(toUnicode(command.arguments().values()), toUnicode(command.processContext().environment()));
+  for (Map.Entry<String, String> timeout : command.defaultTimeouts().entrySet()) {
+     if (flags.duration(timeout.getKey()).isEmpty()) {
+        flags = flags.with(timeout.getKey(), timeout.getValue());
+     }
+  }
+  return flags.lacksPassword() ? flags.with("password", ByteText.toUnicode(PasswordPrompt.ask(command, "Password: "))) : flags;
+}
+
+private static Map<String, String> toUnicode(Map<String, String> bytes) {
+  Map<String, String> texts = new HashMap<>(bytes);
+  texts.replaceAll((name, value) -> ByteText.toUnicode(value));
+  return texts;
+}
+
+/**
+     * The positional arguments as ordinary text.
+     *
+     * @throws ExitException if there are too few or too many
+     */
+    public static List<String> positional(RunningCommand command, int min, int max) {
+        List<String> positional = command.positional();
+        if (positional.size() < min || positional.size() > max) {
+            throw ExitException.badArguments((positional.size() < min ? "missing argument" : "too many arguments")
+                    + "; run the command with --help for usage");
+        }
+        return positional.stream().map(ByteText::toUnicode).toList();
+    }
+
+    /** The value of a flag as ordinary text; empty if it isn't set. */
+    public static Optional<String> optionalString(RunningCommand command, String flag) {
+        return Optional.of(ByteText.toUnicode(command.arguments().string(flag))).filter(text -> !text.isEmpty());
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    public DiscoveryKeys keys() {
+        return keys;
+    }
+
+    public RegistryReader registry() {
+        return new RegistryReader(client, timeout(), keys);
+    }
+
+    public DiscoveryAdmin admin() {
+        return new DiscoveryAdmin(
+                client.kv().withTimeout(timeout()), client.leases().withTimeout(timeout()), keys);
+    }
+
+    Duration timeout() { return timeout; }
+
+    /**
+     * Reads a service.
+     *
+     * @throws ExitException if the registry has neither instances nor settings of it
+     */
+    public ServiceRecord service(String name) {
+        return registry().service(name).orElseThrow(() -> notFound(name, "the registry has no service " + name));
+    }
+
+    /**
+     * Reads an instance.
+     *
+     * @throws ExitException if the registry has neither the instance nor an override for it
+     */
+    public InstanceRecord instance(String service, String id) {
+        Map<String, InstanceRecord> records = service(service).recordsById();
+        return Optional.ofNullable(records.get(id))
+                .orElseThrow(() -> notFound(
+                        service,
+                        "the registry has no instance " + service + "/" + id + "; it has "
+                                + (records.isEmpty() ? "only settings" : joinIds(records.keySet()))));
+    }
+
+    private static String joinIds(Set<String> ids) {
+        return ids.stream().limit(MAX_LISTED_IDS).collect(Collectors.joining(", "))
+                + (ids.size() > MAX_LISTED_IDS ? ", ..." : "");
+    }
+
+    /** Also mentions programs that still call instances which the registry has lost. */
+    private ExitException notFound(String service, String text) {
+        FollowerSummary summary = registry().followers(service);
+        return new ExitException(
+                ExitCode.ERROR, ByteText.ofUnicode(text + (summary.holdingCount() == 0 ? "" : "; " + summary.text())));
+    }
+
+    /** Prints a result in the requested format. */
+    public void print(Supplier<String> text, Supplier<JsonElement> json) {
+        String output = isJson ? json.get() + "\n" : text.get();
+        command.out().print(ByteText.ofUnicode(output)).flush();
+    }
+
+    /** Prints a warning to standard error. */
+    public void warn(String text) {
+        command.printDiagnostic(ByteText.ofUnicode(text));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,225 @@
+package dev.pharos.cli;
+
+import java.util.stream.Stream;
+import dev.pharos.cli.runtime.Command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.cli.runtime.ProcessContext;
+import dev.pharos.server.embedded.LocalCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the short commands of {@code pharos services} in this JVM. */
+@Timeout(120)
+final class ServicesCommandsTest {
+    @TempDir
+    private static Path folder;
+
+    private static LocalCluster cluster;
+    private static Client client;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        cluster = LocalCluster.start(folder);
+        client = Client.connect(cluster.endpoint());
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static ProgramResult run(String... words) throws InterruptedException {
+  return pharos(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint()), Stream.concat(Stream.of("services"), Stream.of(words)).toArray(String[]::new));
+}
+
+static ProgramResult pharos(Map<String, String> environment, String... words) throws InterruptedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        ProcessContext processContext = new ProcessContext(
+                new ByteArrayInputStream(new byte[0]),
+                out,
+                err, environment, Set.of());
+        int status = new PharosProgram(processContext).run(new ArrayList<>(List.of(words)));
+        return new ProgramResult(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    }
+
+    private static String runSuccessfully(String... words) throws InterruptedException {
+        ProgramResult result = run(words);
+        assertThat(result.err()).isEmpty();
+        assertThat(result.status()).isZero();
+        return result.out();
+    }
+
+    private static void put(String key, String value) {
+        client.kv().put("discovery/" + key, value);
+    }
+
+    @BeforeEach
+    void register_two_services() {
+        client.kv().delete(Delete.prefix("discovery/"));
+        put(
+                "orders/instances/a",
+                "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80,\"admin\":81},\"zone\":\"z\u00fcrich\"}");
+        put(
+                "orders/instances/b",
+                "{\"host\":\"10.0.0.2\",\"ports\":{\"http\":80},\"status\":\"warming\",\"weight\":50,"
+                        + "\"version\":\"2\"}");
+        put("payments/instances/c", "hello");
+    }
+
+    @Test
+    void services_are_listed_with_the_states_of_their_instances() throws InterruptedException {
+        assertThat(runSuccessfully("list")).isEqualTo("""
+                SERVICE   INSTANCES  AVAILABLE  STATES
+                orders    2          2          1 up, 1 warming
+                payments  0          0          -
+                """);
+        assertThat(runSuccessfully("list", "--output", "json"))
+                .startsWith("[{\"service\":\"orders\",\"instances\":2,\"available\":2,"
+                        + "\"states\":{\"up\":1,\"warming\":1},\"settings\":{}},");
+        assertThat(runSuccessfully("list", "orders")).isEqualTo("""
+                ID  ADDRESS      STATUS   WEIGHT  ZONE    VERSION  AGE  NOTE
+                a   10.0.0.1:80  up       100     z\u00fcrich  -        -    -
+                b   10.0.0.2:80  warming  50      -       2        -    -
+                """);
+        assertThat(runSuccessfully("list", "payments")).contains("c   -        unreadable", "hello");
+    }
+
+    @Test
+    void an_instance_without_a_port_is_not_available() throws InterruptedException {
+        put("portless/instances/a", "{\"host\":\"10.0.0.1\"}");
+        assertThat(runSuccessfully("list")).contains("portless  1          0          1 up\n");
+        assertThat(runSuccessfully("list", "portless")).contains("without a port\n");
+        assertThat(runSuccessfully("show", "portless", "a")).contains("takes calls  no, without a port\n");
+    }
+
+    @Test
+    void an_override_applies_until_it_is_reset() throws InterruptedException {
+        assertThat(runSuccessfully("drain", "orders", "a", "--reason", "new disk", "--for", "2h"))
+                .contains("draining  100", "operator: draining (new disk)");
+        assertThat(runSuccessfully("show", "orders", "a"))
+                .contains("status       draining (up by itself)\n")
+                .containsPattern("operator     draining \\(new disk\\), for another (1h59m|2h)\n")
+                .contains("ports        http 80, admin 81\n", "takes calls  no\n", "lease        none");
+        assertThat(runSuccessfully("weight", "orders", "a", "7", "-o", "json"))
+                .contains("\"status\":\"draining\",\"weight\":7,", "\"itself\":{\"status\":\"up\",\"weight\":100}")
+                .contains("\"adjustment\":{\"status\":\"draining\",\"weight\":7,\"reason\":\"new disk\"}");
+        assertThat(runSuccessfully("offline", "orders", "a")).contains("maintenance  7 ");
+        assertThat(runSuccessfully("reset", "orders", "a"))
+                .contains("up      100")
+                .doesNotContain("operator");
+        assertThat(runSuccessfully("reset", "orders", "a")).contains("up      100");
+    }
+
+    @Test
+    void an_unknown_instance_is_rejected_unless_ahead_is_set() throws InterruptedException {
+        ProgramResult typed = run("drain", "orders", "x");
+        assertThat(typed.status()).isEqualTo(1);
+        assertThat(typed.err()).isEqualTo("Error: the registry has no instance orders/x; it has a, b\n");
+        assertThat(runSuccessfully("drain", "orders", "x", "--ahead")).contains("x   -        absent");
+        assertThat(runSuccessfully("reset", "orders", "x")).isEmpty();
+        assertThat(run("reset", "orders", "x").status()).isEqualTo(1);
+        assertThat(run("list", "nobody").err()).isEqualTo("Error: the registry has no service nobody\n");
+    }
+
+    @Test
+    void settings_are_changed_one_by_one() throws InterruptedException {
+        assertThat(runSuccessfully("settings", "orders")).isEmpty();
+        assertThat(runSuccessfully("settings", "orders", "guard=0.3", "mode=tcp"))
+                .isEqualTo("guard=0.3\nmode=tcp\n");
+        assertThat(runSuccessfully("settings", "orders", "mode=", "x=1=2")).isEqualTo("guard=0.3\nx=1=2\n");
+        assertThat(runSuccessfully("settings", "orders", "-o", "json"))
+                .isEqualTo("{\"guard\":\"0.3\",\"x\":\"1=2\"}\n");
+        assertThat(runSuccessfully("show", "orders"))
+                .contains("settings   guard=0.3, x=1=2\n", "followers  0\n", "orders/b\n");
+        ProgramResult wrong = run("settings", "orders", "guard=30%");
+        assertThat(wrong.status()).isEqualTo(128);
+        assertThat(wrong.err()).isEqualTo("Error: guard must be off or a share from 0 to 1, such as 0.3: 30%\n");
+        assertThat(runSuccessfully("settings", "orders", "guard=", "x=")).isEmpty();
+    }
+
+    @Test
+    void programs_that_preserve_lost_instances_are_reported() throws InterruptedException {
+        client.kv().put("discovery.followers/orders/1", "57 holding");
+        client.kv().put("discovery.followers/orders/2", "57");
+        client.kv().put("discovery.followers/gone/1", "57 holding");
+        String held = " of 2 programs that follow it keep instances that the registry has lost\n";
+        assertThat(run("list", "orders").err()).isEqualTo("orders: 1" + held);
+        assertThat(runSuccessfully("show", "orders")).contains("followers  2; 1" + held);
+        assertThat(run("show", "orders", "x").err()).endsWith("it has a, b; 1" + held);
+        assertThat(run("list", "gone").err()).startsWith("Error: the registry has no service gone; 1 of 1");
+        client.kv().delete(Delete.prefix("discovery.followers/"));
+    }
+
+    @Test
+    void a_drain_can_wait_for_all_followers() throws InterruptedException {
+        try (DiscoveryClient consumer = DiscoveryClient.of(client, DiscoveryOptions.defaults())) {
+            consumer.service("orders").ready().join();
+            while (client.kv().get(Get.prefix("discovery.followers/orders/")).count() == 0) {
+                LockSupport.parkNanos(1_000_000);
+            }
+            runSuccessfully("drain", "orders", "a", "--wait", "60s");
+            assertThat(runSuccessfully("drain", "orders", "a", "--wait", "60s")).contains("draining");
+            client.kv().put("discovery.followers/orders/hanging", "1");
+            assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).isEqualTo("""
+                            no instance of orders is available now
+                            Error: the change is made, but not all of the 2 programs that follow orders have noticed it
+                            """);
+            client.kv().delete("discovery.followers/orders/hanging");
+        }
+    }
+
+    @Test
+    void an_invalid_command_line_is_rejected_with_a_reason() throws InterruptedException {
+        assertThat(run("lits").err()).startsWith("Error: unknown command lits; ");
+        assertThat(run("list", "--none").err()).startsWith("Error: unknown flag: --none; ");
+        assertThat(run("drain", "orders").status()).isEqualTo(128);
+        assertThat(run("weight", "orders", "a", "much").err())
+                .isEqualTo("Error: the weight must be an integer: much\n");
+        assertThat(run("weight", "orders", "a", "-1").status()).isEqualTo(128);
+        assertThat(run("list", "-o", "xml").status()).isEqualTo(4);
+        assertThat(run("register", "a", "b").status()).isEqualTo(128);
+        assertThat(run("register", "a", "--port", "80").err())
+                .isEqualTo("Error: a port must have the form NAME=VALUE: 80\n");
+    }
+
+    @Test
+    void every_command_has_a_help_page() throws InterruptedException {
+        assertThat(runSuccessfully()).isEqualTo(runSuccessfully("--help")).contains("--endpoints", "--output", "drain");
+        for (Command command : CommandGroup.services().commands()) {
+String name = command.syntax().path();
+            assertThat(runSuccessfully("help", name))
+                    .isEqualTo(runSuccessfully(name, "--help"))
+                    .contains("pharos services " + name + " ");
+        }
+        assertThat(pharos(Map.of(), "completion", "bash").out()).contains("-F _pharos pharos", "'pharos services drain'", "'pharos cluster start'", "--secure");
+assertThat(pharos(Map.of(), "version").out()).containsPattern("^Pharos Version: [0-9]+\\.[0-9]+");
+}
+
+@Test
+void a_flag_beats_its_variable() throws InterruptedException {
+assertThat(pharos(Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:1"), "services", "list", "--endpoints", cluster.endpoint()).out()).contains("orders");
+}
+}

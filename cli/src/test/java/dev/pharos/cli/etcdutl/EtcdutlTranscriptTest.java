@@ -1,0 +1,124 @@
+package dev.pharos.cli.etcdutl;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.cli.etcdutl.EtcdutlTranscript.CommandOutput;
+import dev.pharos.cli.etcdutl.console.ToolContext;
+import dev.pharos.cli.etcdutl.console.ToolLog;
+import dev.pharos.cli.output.ProgressLine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Compares the output of {@code etcdutl} with transcripts, and the transcripts with the original tool.
+ * {@code -Dpharos.etcdutl=PATH} sets the path of that tool, and {@code -Dpharos.transcripts.rewrite=true} records the
+ * transcripts again.
+ */
+class EtcdutlTranscriptTest {
+    private static final Path TRANSCRIPTS = Path.of("src/test/resources/etcdutl");
+    private static final Path ORIGINAL_TOOL = Path.of(System.getProperty("pharos.etcdutl", "/usr/bin/etcdutl"));
+    /** A line in the list of commands that release 3.6 doesn't have. */
+    private static final String ONLY_HERE = "(?m)^(! )?  backup  .*\\n";
+
+    private static final boolean REWRITE = Boolean.getBoolean("pharos.transcripts.rewrite");
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void write_sample_snapshots() throws IOException {
+        SampleSnapshots.writeInto(folder);
+        Files.createDirectory(folder.resolve("empty-dir"));
+        Files.createDirectories(folder.resolve("used-dir/something"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "hashkv", "restore", "folders", "usage"})
+    void the_output_matches_the_transcript(String name) throws IOException {
+        Path file = TRANSCRIPTS.resolve(name + ".txt");
+        EtcdutlTranscript expected = EtcdutlTranscript.read(file);
+        List<CommandOutput> actual = new ArrayList<>();
+        for (CommandOutput step : expected.steps()) {
+            EtcdutlRun run =
+                    EtcdutlRun.of(step.words().stream().map(this::absolutePath).toArray(String[]::new));
+            actual.add(new CommandOutput(step.notes(), step.command(), utf8(EtcdutlTranscript.normalize(run, folder))));
+        }
+        String text = new EtcdutlTranscript(actual).text();
+        if (REWRITE) {
+            Files.writeString(file, text);
+        }
+        assertThat(text).isEqualTo(Files.readString(file));
+    }
+
+    private static String utf8(String raw) {
+        return new String(raw.getBytes(ISO_8859_1), java.nio.charset.StandardCharsets.UTF_8);
+    }
+
+    /** Converts file names into absolute paths, because the working directory of this process can't be changed. */
+    private String absolutePath(String word) {
+        int equals = word.startsWith("--") ? word.indexOf('=') : -1;
+        String name = word.substring(equals + 1);
+        boolean isFile = name.matches("\\w[\\w-]*(\\.db|-dir)(/[\\w/-]*)?");
+        return isFile ? word.substring(0, equals + 1) + folder.resolve(name) : word;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "hashkv", "restore", "folders", "usage"})
+    void the_output_of_the_original_tool_matches_the_transcript(String name) throws Exception {
+        Assumptions.assumeTrue(Files.isExecutable(ORIGINAL_TOOL), "skipped: " + ORIGINAL_TOOL + " is not installed");
+        for (CommandOutput step :
+                EtcdutlTranscript.read(TRANSCRIPTS.resolve(name + ".txt")).steps()) {
+            if (!step.differs()) {
+                assertThat(utf8(EtcdutlTranscript.normalize(runOriginal(step.words()), folder)))
+                        .as(step.command())
+                        .isEqualTo(step.output().replaceAll(ONLY_HERE, ""));
+            }
+        }
+    }
+
+    private EtcdutlRun runOriginal(List<String> words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(ORIGINAL_TOOL.toString()));
+        command.addAll(words);
+        Path out = folder.resolve("real.out");
+        Path err = folder.resolve("real.err");
+        Process process = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        return new EtcdutlRun(
+                Files.readString(out, ISO_8859_1), Files.readString(err, ISO_8859_1), process.exitValue());
+    }
+
+    @Test
+    void json_comes_without_progress_however_long_it_takes() {
+        StringBuilder terminal = new StringBuilder();
+        AtomicLong nanos = new AtomicLong();
+        PrintStream ignored = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
+        ProgressLine progress = ProgressLine.on(terminal::append, () -> nanos.addAndGet(2_000_000_000L));
+        ToolContext context = new ToolContext(ignored, ignored, new ToolLog(ignored, Clock.systemUTC()), progress);
+        String file = folder.resolve("sample.db").toString();
+
+        EtcdutlMain.run(context, "snapshot", "status", file, "-w", "json");
+        assertThat(terminal).isEmpty();
+        EtcdutlMain.run(context, "snapshot", "status", file);
+        assertThat(terminal).contains("reading");
+    }
+}

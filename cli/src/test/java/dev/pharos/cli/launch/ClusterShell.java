@@ -1,0 +1,194 @@
+package dev.pharos.cli.launch;
+
+import dev.pharos.cli.PharosMain;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import dev.pharos.cli.PharosProgram;
+import dev.pharos.cli.runtime.ProcessContext;
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import dev.pharos.server.ServerMain;
+
+import dev.pharos.testkit.jvm.NativeFolder;
+import dev.pharos.cli.launch.Launcher.Ended;
+import dev.pharos.testkit.jvm.TestJvm;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/** A directory with a {@code bin/pharos} that starts the programs of this build, and the members that were started there. */
+final class ClusterShell implements AutoCloseable {
+    
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Path root;
+    
+    private final Map<String, String> environment = new HashMap<>();
+
+    private ClusterShell(Path root) {
+ this.root = root;
+ environment.put("PHAROS_COMMAND", root.resolve("bin/pharos").toString());
+ environment.put("PHAROS_CLUSTER_DIR", cluster().toString());
+ environment.put("PHAROS_CLUSTER_PORT", Integer.toString(freeBase()));
+ environment.put("ETCDCTL_API", "3");
+}
+
+/** @param startsMember the lines of a shell that stand in for the server */
+static ClusterShell with(Path root, String startsMember) throws IOException {
+ Files.createDirectories(root.resolve("scratch"));
+ Launcher.program(root.resolve("bin/pharos"), "case $1 in cluster | services) " + java(root, PharosMain.class) + ";; esac\n" + startsMember);
+ return new ClusterShell(root);
+}
+
+static ClusterShell in(Path root) throws IOException {
+ return with(root, java(root, ServerMain.class));
+}
+
+private static String java(Path root, Class<?> main) {
+ List<String> words = new ArrayList<>(TestJvm.command(main.getName(), "-Xmx160m", "-Djava.io.tmpdir=" + root.resolve("scratch")));
+ return "MALLOC_ARENA_MAX=2 exec '" + String.join("' '", words) + "' \"$@\"";
+}
+
+/** Returns the first port of a range that is probably free, below the ephemeral ports of the system. */
+    private static int freeBase() {
+        while (true) {
+            int base = ThreadLocalRandom.current().nextInt(7_000, 15_000) * 2;
+            if (isFree(base) && isFree(base + 1)) {
+                return base;
+            }
+        }
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
+    Path root() {
+        return root;
+    }
+
+    Path cluster() {
+        return root.resolve("pharos-cluster");
+    }
+
+    int basePort() {
+        return Integer.parseInt(environment.get("PHAROS_CLUSTER_PORT"));
+    }
+
+    void set(String variable, String value) {
+        environment.put(variable, value);
+    }
+
+    /** Runs a command of {@code pharos cluster} in this JVM. */
+Ended run(String... arguments) throws InterruptedException {
+ ByteArrayOutputStream out = new ByteArrayOutputStream();
+ ByteArrayOutputStream err = new ByteArrayOutputStream();
+ int status = new PharosProgram(new ProcessContext(InputStream.nullInputStream(), out, err, environment, Set.of(), 3))
+    .run(Stream.concat(Stream.of("cluster"), Stream.of(arguments)).toList());
+ return new Ended(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8), 0);
+}
+
+/** Runs shell commands in this directory, as a user would. The first failure ends them. */
+    Ended shell(String lines) throws IOException, InterruptedException {
+        
+        return Launcher.run(Path.of("/bin/bash"), root, environment, "-e", "-o", "pipefail", "-c", lines);
+    }
+
+    /** Returns the rows of the status table, without its header. */
+    List<Row> status() throws IOException, InterruptedException {
+        Ended ended = run("status");
+        if (ended.exitCode() != 0) {
+            throw new AssertionError(ended);
+        }
+        return ended.out().lines().skip(1).map(Row::of).toList();
+    }
+
+    /** The status of one member; a dash replaces a missing value. */
+    record Row(String name, String id, String pid, String role, String clients, String index, String health) {
+        static Row of(String line) {
+            String[] words = line.trim().split(" +", 10);
+            return new Row(words[0], words[1], words[2], words[3], words[4], words[7], words[9]);
+        }
+    }
+
+    Row row(String name) throws IOException, InterruptedException {
+        return status().stream()
+                .filter(row -> row.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new AssertionError("no row of " + name));
+    }
+
+    /** Returns whether the process is running. A zombie has ended, although its id still exists. */
+    static boolean runs(String pid) {
+        try {
+            String stat = Files.readString(Path.of("/proc", pid, "stat"));
+            return stat.charAt(stat.lastIndexOf(')') + 2) != 'Z';
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+
+    private String clients(String name) throws IOException {
+  return Files.readAllLines(cluster().resolve(name + "/settings")).get(0).replace("client=", "127.0.0.1:");
+}
+
+/** Calls the JSON gateway of a member. */
+    String ask(String name, String path, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + clients(name) + path))
+                .POST(BodyPublishers.ofString(json))
+                .timeout(TIMEOUT)
+                .build();
+        HttpResponse<String> answer = HTTP.send(request, BodyHandlers.ofString());
+        if (answer.statusCode() != 200) {
+            throw new AssertionError(path + " " + json + " answers " + answer.body());
+        }
+        return answer.body();
+    }
+
+    /** Kills all processes that were started here. */
+    @Override
+    public void close() {
+        try (Stream<Path> files = Files.walk(root, 4)) {
+            List<ProcessHandle> left = new ArrayList<>();
+            for (Path file : files.filter(each -> each.endsWith("pid")).toList()) {
+                long pid = Long.parseLong(Files.readString(file).replaceFirst(" .*\\s*", ""));
+                ProcessHandle.of(pid).filter(this::isOurs).ifPresent(left::add);
+            }
+            left.forEach(ProcessHandle::destroyForcibly);
+            left.forEach(process -> process.onExit().join());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    private boolean isOurs(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
+                    .contains(root.toString());
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+}

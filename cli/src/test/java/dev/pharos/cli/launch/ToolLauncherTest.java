@@ -1,0 +1,169 @@
+package dev.pharos.cli.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.cli.golden.ProgramResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the launch scripts of the three tools with an empty environment, a temporary installation and a fake Java. */
+@Timeout(120)
+final class ToolLauncherTest {
+    private static final long TIMEOUT_SECONDS = 60;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void needs_a_shell() {
+        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/sh")), "the launch script needs /bin/sh");
+    }
+
+    private static Path program(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+        return file;
+    }
+
+    /** A fake JDK whose {@code java} prints its arguments, one per line. */
+    private Path java(String version) throws IOException {
+        Path home = directory.resolve("jdk");
+        program(home.resolve("bin/java"), "#!/bin/sh\nprintf '<%s>\\n' \"$@\"\n");
+        program(home.resolve("bin/javac"), "#!/bin/sh\n");
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        return home;
+    }
+
+    private ProgramResult run(Map<String, String> environment, Path script, String... arguments)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(script.toString()));
+        command.addAll(List.of(arguments));
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
+        builder.environment().clear();
+        builder.environment().put("PATH", "/usr/bin:/bin");
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        return new ProgramResult(process.exitValue(), Files.readString(out), Files.readString(err));
+    }
+
+    private Path unpacked(String tool) throws IOException {
+        Path root = directory.resolve("unpacked");
+        Files.createDirectories(root.resolve("lib"));
+        Files.createFile(root.resolve("lib/pharos-cli-1.jar"));
+        return Launcher.install(root, tool);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "etcdctl, dev.pharos.cli.etcdctl.EtcdctlMain",
+        "etcdutl, dev.pharos.cli.etcdutl.EtcdutlMain",
+        "pharos, dev.pharos.cli.PharosMain"
+    })
+    void arguments_arrive_as_they_are(String tool, String main) throws IOException, InterruptedException {
+        Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString());
+        ProgramResult result = run(environment, unpacked(tool), "put", "a b", "$x'\"", "");
+        assertThat(result.status()).isZero();
+        assertThat(result.out()).endsWith("<" + main + ">\n<put>\n<a b>\n<$x'\">\n<>\n");
+        assertThat(result.err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "etcdutl"})
+    void a_symbolic_link_to_the_script_works(String tool) throws IOException, InterruptedException {
+        Path link = Files.createSymbolicLink(directory.resolve("ctl"), unpacked(tool));
+        Map<String, String> environment = Map.of("JAVA_HOME", java("21").toString());
+        assertThat(run(environment, link, "version").out()).endsWith("<version>\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "etcdutl"})
+    void an_existing_class_archive_is_used(String tool) throws IOException, InterruptedException {
+        Path script = unpacked(tool);
+        Path archive = Files.createFile(directory.resolve("unpacked").resolve(tool + "-17.0.9.jsa"));
+        Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString());
+        assertThat(run(environment, script).out()).contains("<-XX:SharedArchiveFile=" + archive.toRealPath() + ">");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "etcdutl"})
+    void an_unsupported_java_version_is_reported(String tool) throws IOException, InterruptedException {
+        Path home = java("11.0.2");
+        ProgramResult result = run(Map.of("JAVA_HOME", home.toString()), unpacked(tool));
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).startsWith(tool + ": JAVA_HOME=" + home + " is Java 11.0.2, and Java 17 or later");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "etcdutl"})
+    void only_the_first_start_builds_the_program(String tool) throws IOException, InterruptedException {
+        Path script = Launcher.install(directory.resolve("tree"), tool);
+        program(directory.resolve("tools/mvn"), """
+                #!/bin/sh
+                echo "[INFO] Building Pharos etcdctl 1   [1/1]"
+                echo once >>builds
+                mkdir -p cli/target/quick/cli/lib
+                : >cli/target/quick/cli/lib/pharos-cli-1.jar
+                """);
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", java("17").toString(), "PATH", directory.resolve("tools") + ":/usr/bin:/bin");
+        ProgramResult first = run(environment, script, "version");
+        assertThat(first.out()).endsWith("<version>\n").doesNotContain("Building");
+        assertThat(first.err()).contains(tool + ":   1 of 1: Pharos etcdctl\n");
+        ProgramResult second = run(environment, script, "version");
+        assertThat(second.out()).endsWith("<version>\n");
+        assertThat(second.err()).isEmpty();
+        assertThat(Files.readAllLines(directory.resolve("tree/builds"))).containsExactly("once");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "etcdutl"})
+    void a_failed_build_is_reported_with_its_output(String tool) throws IOException, InterruptedException {
+        Path script = Launcher.install(directory.resolve("tree"), tool);
+        program(directory.resolve("tools/mvn"), "#!/bin/sh\necho 'no such plugin'\nexit 1\n");
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", java("17").toString(), "PATH", directory.resolve("tools") + ":/usr/bin:/bin");
+        ProgramResult result = run(environment, script, "version");
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("no such plugin\n", "\n" + tool + ": the build failed; its output is in ");
+    }
+
+    @Test
+    void etcdctlv2_starts_etcdctl_with_the_variable_for_v2() throws IOException, InterruptedException {
+        Path script = unpacked("etcdctlv2");
+        program(script.resolveSibling("etcdctl"), "#!/bin/sh\nprintf '<%s>' \"$ETCDCTL_API\" \"$@\"\n");
+        Path link = Files.createSymbolicLink(directory.resolve("ctl"), script);
+        assertThat(run(Map.of("ETCDCTL_API", "3"), link, "set", "a b", "").out())
+                .isEqualTo("<2><set><a b><>");
+    }
+
+    @Test
+    void a_restore_uses_the_optimizing_compiler() throws IOException, InterruptedException {
+        Path script = unpacked("etcdutl");
+        Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString(), "PHAROS_JAVA_OPTS", "-Xmx99m");
+        assertThat(run(environment, script, "snapshot", "restore", "file").out())
+                .containsSubsequence(
+                        "<-XX:TieredStopAtLevel=1>", "<-XX:TieredStopAtLevel=4>", "<-Xmx99m>", "<restore>");
+        assertThat(run(environment, script, "snapshot", "status", "restore.db").out())
+                .contains("<-Xmx99m>")
+                .doesNotContain("<-XX:TieredStopAtLevel=4>");
+    }
+}
