@@ -35,8 +35,12 @@
       <property name="tokens" value="METHOD_DEF, CTOR_DEF, COMPACT_CTOR_DEF"/>
     </module>
     <module name="ParameterNumber">
+      <property name="max" value="8"/>
+      <property name="tokens" value="CTOR_DEF"/>
+    </module>
+    <module name="ParameterNumber">
       <property name="max" value="5"/>
-      <property name="tokens" value="METHOD_DEF, CTOR_DEF"/>
+      <property name="tokens" value="METHOD_DEF"/>
       <property name="ignoreOverriddenMethods" value="true"/>
     </module>
     <module name="RecordComponentNumber">

@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> {@code DiscoveryClient}, the entry point to register and find services.
- *
- * <p><b>Where it stands.</b> On top; it assembles the parts.
- *
- * <p><b>Thread.</b> Any.
- *
- * <p><b>May use.</b> All packages of the module.
+ * {@code DiscoveryClient}, the entry point to register and find services.
  */
 @NullMarked
 package dev.pharos.discovery;

@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> The main class of {@code haproxy-template}, which keeps HAProxy in line with the registry.
- *
- * <p><b>Where it stands.</b> At the top of the module.
- *
- * <p><b>Thread.</b> The main thread.
- *
- * <p><b>May use.</b> {@code command}.
+ * The main class of {@code haproxy-template}, which keeps HAProxy in line with the registry.
  */
 @NullMarked
 package dev.pharos.haproxy;

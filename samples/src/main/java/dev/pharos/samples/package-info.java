@@ -1,12 +1,5 @@
 /**
- * <b>What lives here.</b> One small program for each feature, to run and to copy from. The code in the documentation is
- * taken from here.
- *
- * <p><b>Where it stands.</b> At the top: it uses what applications use, and nothing uses it.
- *
- * <p><b>Thread.</b> That of {@code main}.
- *
- * <p><b>May use.</b> Anything.
+ * One small program for each feature, to run and to copy from. The code in the documentation is taken from here.
  */
 @NullMarked
 package dev.pharos.samples;

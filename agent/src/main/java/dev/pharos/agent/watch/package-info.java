@@ -1,12 +1,8 @@
 /**
- * <b>What lives here.</b> The watches of local clients. Equal watches share one {@link
- * dev.pharos.agent.watch.WatchFeed}, and each has its own position in it.
+ * The watches of local clients. Equal watches share one {@link dev.pharos.agent.watch.WatchFeed}, and each has its own
+ * position in it.
  *
- * <p><b>Where it stands.</b> Below {@code proxy}, which passes it the watch streams.
- *
- * <p><b>Thread.</b> The event loop of the endpoint owns everything.
- *
- * <p><b>May use.</b> {@code relay}.
+ * <p>Threads: the event loop of the endpoint owns everything.
  */
 @NullMarked
 package dev.pharos.agent.watch;

@@ -1,19 +1,12 @@
 /**
- * <b>What lives here.</b> The program {@code etcdctl}: its commands by name, help pages, and the way from arguments to
- * an exit code. With {@code ETCDCTL_API=2}, the package {@code v2} gets the arguments instead.
+ * The program {@code etcdctl}: its commands by name, help pages, and the way from arguments to an exit code. With
+ * {@code ETCDCTL_API=2}, the package {@code v2} gets the arguments instead.
  *
  * <pre>
  *   arguments --CommandFinder--&gt; command --ArgumentParser--&gt; ParsedArguments --Command.run--&gt; exit code
  *                   |                             |                                |
  *            unknown command            usage error: help page        ExitException: one line on stderr
  * </pre>
- *
- * <p><b>Where it stands.</b> At the top of the module, beside {@code etcdutl} and {@code discover}.
- *
- * <p><b>Thread.</b> The main thread.
- *
- * <p><b>May use.</b> All packages of commands, {@code runtime}, {@code arguments}, {@code output}, {@code completion},
- * {@code text}.
  */
 @NullMarked
 package dev.pharos.cli.etcdctl;

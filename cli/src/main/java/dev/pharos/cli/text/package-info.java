@@ -1,12 +1,9 @@
 /**
- * <b>What lives here.</b> Bytes, quoted strings, numbers and durations in the notation of Go and etcd.
+ * Bytes, quoted strings, numbers and durations in the notation of Go and etcd.
  *
- * <p><b>Where it stands.</b> At the bottom. All packages above hold bytes in the form of
- * {@link dev.pharos.cli.text.ByteText}.
+ * <p>All packages above hold bytes in the form of {@link dev.pharos.cli.text.ByteText}.
  *
- * <p><b>Thread.</b> Any; there is no mutable state but in {@link dev.pharos.cli.text.Utf8Decoder}.
- *
- * <p><b>May use.</b> The JDK, byte strings of protobuf, {@code wire.text}.
+ * <p>Threads: any; there is no mutable state but in {@link dev.pharos.cli.text.Utf8Decoder}.
  */
 @NullMarked
 package dev.pharos.cli.text;

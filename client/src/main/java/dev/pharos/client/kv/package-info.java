@@ -1,13 +1,7 @@
 /**
- * <b>What lives here.</b> Access to keys: blocking ({@code Kv}) and asynchronous ({@code AsyncKv}), with the requests
- * {@code Get}, {@code Put}, {@code Delete} and {@code Txn} and their results. {@code KvRpc} offers the same with
- * protobuf messages, for tools that show or forward the servers' responses.
- *
- * <p><b>Where it stands.</b> Above {@code channel}.
- *
- * <p><b>Thread.</b> Thread-safe.
- *
- * <p><b>May use.</b> {@code channel}, {@code model}, {@code concurrent}, {@code wire}.
+ * Access to keys: blocking ({@code Kv}) and asynchronous ({@code AsyncKv}), with the requests {@code Get}, {@code Put},
+ * {@code Delete} and {@code Txn} and their results. {@code KvRpc} offers the same with protobuf messages, for tools
+ * that show or forward the servers' responses.
  */
 @NullMarked
 package dev.pharos.client.kv;

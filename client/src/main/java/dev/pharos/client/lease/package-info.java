@@ -1,7 +1,6 @@
 /**
- * <b>What lives here.</b> {@link dev.pharos.client.lease.Leases} and its asynchronous variant;
- * {@link dev.pharos.client.lease.KeepAliveLease}, which knows how long it is certainly valid; and the stream over which
- * all leases are renewed.
+ * {@link dev.pharos.client.lease.Leases} and its asynchronous variant; {@link dev.pharos.client.lease.KeepAliveLease},
+ * which knows how long it is certainly valid; and the stream over which all leases are renewed.
  *
  * <pre>
  *   Leases --keepAlive--&gt; KeepAliveLease          (how long it is valid)
@@ -11,13 +10,8 @@
  *                           (when)                     (order)              (one stream)
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code channel} and {@code kv}. Recipes bind their keys to its leases.
- *
- * <p><b>Thread.</b> Thread-safe. Renewals are scheduled and sent on the event loop; nothing runs before the first
- * lease. Listeners are called on callback threads.
- *
- * <p><b>May use.</b> {@code channel}, {@code kv} for namespaces, {@code metrics}, {@code concurrent}, {@code model},
- * {@code wire}.
+ * <p>Threads: thread-safe. Renewals are scheduled and sent on the event loop; nothing runs before the first lease.
+ * Listeners are called on callback threads.
  */
 @NullMarked
 package dev.pharos.client.lease;

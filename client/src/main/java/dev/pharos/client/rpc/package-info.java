@@ -1,12 +1,8 @@
 /**
- * <b>What lives here.</b> The gRPC methods for administration (members, maintenance, authentication), and for the locks
- * and elections that servers implement.
+ * The gRPC methods for administration (members, maintenance, authentication), and for the locks and elections that
+ * servers implement.
  *
- * <p><b>Where it stands.</b> Above {@code channel}. It takes and returns protobuf messages.
- *
- * <p><b>Thread.</b> Thread-safe; futures complete on the network thread.
- *
- * <p><b>May use.</b> {@code channel}, {@code wire}.
+ * <p>Threads: thread-safe; futures complete on the network thread.
  */
 @NullMarked
 package dev.pharos.client.rpc;

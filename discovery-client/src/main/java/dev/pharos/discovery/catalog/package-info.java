@@ -1,7 +1,6 @@
 /**
- * <b>What lives here.</b> The services and their instances as consumers see them:
- * {@link dev.pharos.discovery.catalog.ServiceCatalog} of all services or one, and
- * {@link dev.pharos.discovery.catalog.ServiceView}, which also balances calls.
+ * The services and their instances as consumers see them: {@link dev.pharos.discovery.catalog.ServiceCatalog} of all
+ * services or one, and {@link dev.pharos.discovery.catalog.ServiceView}, which also balances calls.
  *
  * <pre>
  *   registrations --+
@@ -9,11 +8,7 @@
  *   overrides ------+
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code model}, {@code loadbalancer} and the recipes' cache.
- *
- * <p><b>Thread.</b> Any thread may read, without a lock. Updates are applied one at a time, on callback threads.
- *
- * <p><b>May use.</b> {@code model}, {@code loadbalancer}, {@code metrics}, {@code access}, the recipes.
+ * <p>Threads: any thread may read, without a lock. Updates are applied one at a time, on callback threads.
  */
 @NullMarked
 package dev.pharos.discovery.catalog;

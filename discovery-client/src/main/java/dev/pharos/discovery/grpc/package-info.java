@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> Service discovery for gRPC: {@link dev.pharos.discovery.grpc.GrpcDiscovery} creates channels,
- * and {@link dev.pharos.discovery.grpc.PharosLoadBalancerProvider} provides their load-balancing policy.
+ * Service discovery for gRPC: {@link dev.pharos.discovery.grpc.GrpcDiscovery} creates channels, and {@link
+ * dev.pharos.discovery.grpc.PharosLoadBalancerProvider} provides their load-balancing policy.
  *
  * <pre>
  *   ServiceView --instances--&gt; ServiceNameResolver --addresses--&gt; PharosLoadBalancer --new picker--&gt; channel
@@ -8,12 +8,8 @@
  *   call --&gt; InstancePicker --choose--&gt; ServiceLoadBalancer &lt;--outcome-- CallOutcomeTracer
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code catalog} and {@code loadbalancer}; no other package uses it.
- *
- * <p><b>Thread.</b> A channel calls its name resolver and its load balancer one call at a time. Instances are picked on
- * the threads of the calls, without a lock.
- *
- * <p><b>May use.</b> {@code model}, {@code loadbalancer}, {@code catalog}, {@code access}, gRPC's public classes.
+ * <p>Threads: a channel calls its name resolver and its load balancer one call at a time. Instances are picked on the
+ * threads of the calls, without a lock.
  */
 @NullMarked
 package dev.pharos.discovery.grpc;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> {@code Synchronizer} updates HAProxy from the registry, one round at a time. {@code SyncLoop}
- * decides when a round is necessary.
+ * {@code Synchronizer} updates HAProxy from the registry, one round at a time. {@code SyncLoop} decides when a round is
+ * necessary.
  *
  * <pre>
  *   snapshot --&gt; render --&gt; unchanged? --yes--&gt; done
@@ -15,12 +15,7 @@
  *                           store generation
  * </pre>
  *
- * <p><b>Where it stands.</b> Above all packages that it uses; {@code command} starts it.
- *
- * <p><b>Thread.</b> The one that runs the {@code SyncLoop}; {@code SyncStatus} is thread-safe.
- *
- * <p><b>May use.</b> {@code config}, {@code files}, {@code registry}, {@code render}, {@code runtime.control},
- * {@code runtime}, {@code wire.retry}.
+ * <p>Threads: the one that runs the {@code SyncLoop}; {@code SyncStatus} is thread-safe.
  */
 @NullMarked
 package dev.pharos.haproxy.sync;

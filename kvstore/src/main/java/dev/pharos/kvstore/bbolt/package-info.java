@@ -1,11 +1,10 @@
 /**
- * <b>What lives here.</b> Reading and writing of etcd's database file (bbolt), a B+tree of pages. It is the format of
- * backups, of the Maintenance Snapshot stream and of snapshots between members. The entry points are
- * {@link dev.pharos.kvstore.bbolt.BoltDatabaseWriter} and {@link dev.pharos.kvstore.bbolt.BoltDatabase}; both use
- * {@link dev.pharos.kvstore.bbolt.BucketRows}.
+ * Reading and writing of etcd's database file (bbolt), a B+tree of pages. It is the format of backups, of the
+ * Maintenance Snapshot stream and of snapshots between members. The entry points are {@link
+ * dev.pharos.kvstore.bbolt.BoltDatabaseWriter} and {@link dev.pharos.kvstore.bbolt.BoltDatabase}; both use {@link
+ * dev.pharos.kvstore.bbolt.BucketRows}.
  *
- * <p><b>Where it stands.</b> Above nothing; below the packages that save, send, receive or restore a store. It knows
- * buckets and rows, but not their meaning. The layout of the files that it writes:
+ * <p>It knows buckets and rows, but not their meaning. The layout of the files that it writes:
  *
  * <pre>
  *  page 0   page 1   page 2     pages 3 ...
@@ -22,10 +21,7 @@
  * <p>The rows are read twice, the first time only for their sizes. So all page numbers are known before the first byte
  * is written, and the file can be written directly to a socket.
  *
- * <p><b>Thread.</b> Objects belong to the thread that created them. {@code BoltDatabase} and its buckets are
- * thread-safe.
- *
- * <p><b>May use.</b> {@code wire}'s values, the JDK.
+ * <p>Threads: objects belong to the thread that created them. {@code BoltDatabase} and its buckets are thread-safe.
  */
 @NullMarked
 package dev.pharos.kvstore.bbolt;

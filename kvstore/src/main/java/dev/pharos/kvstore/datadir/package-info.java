@@ -1,8 +1,8 @@
 /**
- * <b>What lives here.</b> The data directory of a member: {@link dev.pharos.kvstore.datadir.DataDir} knows its paths,
- * locks it and finds out what it contains. {@link dev.pharos.kvstore.datadir.RestoredBackupImport} converts a backup
- * that was restored with etcd's tools. {@link dev.pharos.kvstore.datadir.ReceivedSnapshotFile} receives the database of
- * a snapshot from another member, and {@link dev.pharos.kvstore.datadir.SnapshotImport} creates a store from it.
+ * The data directory of a member: {@link dev.pharos.kvstore.datadir.DataDir} knows its paths, locks it and finds out
+ * what it contains. {@link dev.pharos.kvstore.datadir.RestoredBackupImport} converts a backup that was restored with
+ * etcd's tools. {@link dev.pharos.kvstore.datadir.ReceivedSnapshotFile} receives the database of a snapshot from
+ * another member, and {@link dev.pharos.kvstore.datadir.SnapshotImport} creates a store from it.
  *
  * <pre>
  *   DATA-DIR/member/lock           lock of the running member
@@ -13,13 +13,10 @@
  *   DATA-DIR/member/kv-INDEX/      the store from a snapshot; the newest one is used
  * </pre>
  *
- * <p><b>Where it stands.</b> Used first at every start, before the log and the store are opened. Below
- * {@code activestore}, which installs snapshots.
+ * <p>Used first at every start, before the log and the store are opened. Below {@code activestore}, which installs
+ * snapshots.
  *
- * <p><b>Thread.</b> The starting thread, except for received files. Snapshots are also imported on the apply thread.
- *
- * <p><b>May use.</b> {@code v2store}, {@code backend}, {@code mvcc}, {@code cluster}, {@code bbolt}, {@code raft}'s
- * storage, codec and model, {@code wire}'s values.
+ * <p>Threads: the starting thread, except for received files. Snapshots are also imported on the apply thread.
  */
 @NullMarked
 package dev.pharos.kvstore.datadir;

@@ -1,7 +1,7 @@
 /**
- * <b>What lives here.</b> The in-memory index of all keys, each with the numbers of its newest record and the size of
- * its pair. It is a persistent B+tree: published roots are immutable, and every node knows the number of live keys
- * below it and the size of their pairs.
+ * The in-memory index of all keys, each with the numbers of its newest record and the size of its pair. It is a
+ * persistent B+tree: published roots are immutable, and every node knows the number of live keys below it and the size
+ * of their pairs.
  *
  * <pre>
  *                 InnerNode  separators, children, live keys and bytes of pairs below each child
@@ -18,15 +18,9 @@
  * <p>Two neighbours with the same parent are merged if they fill less than three quarters of a node. So on average,
  * nodes are at least three eighths full, whatever was deleted.
  *
- * <p><b>Where it stands.</b> Below {@code mvcc}, whose transactions edit the index and whose readers use the published
- * roots. It knows nothing about records, values or files.
- *
- * <p><b>Thread.</b> A {@link dev.pharos.kvstore.index.KeyIndex} is thread-safe. An
- * {@link dev.pharos.kvstore.index.IndexEditor}, {@link dev.pharos.kvstore.index.IndexLoader} or
- * {@link dev.pharos.kvstore.index.IndexCursor} belongs to a single thread.
- *
- * <p><b>May use.</b> {@code wire.value}, {@code java.lang}, {@code java.lang.invoke}, {@code java.nio.ByteOrder},
- * {@code java.util}.
+ * <p>Threads: a {@link dev.pharos.kvstore.index.KeyIndex} is thread-safe. An {@link
+ * dev.pharos.kvstore.index.IndexEditor}, {@link dev.pharos.kvstore.index.IndexLoader} or {@link
+ * dev.pharos.kvstore.index.IndexCursor} belongs to a single thread.
  */
 @NullMarked
 package dev.pharos.kvstore.index;

@@ -1,6 +1,5 @@
 /**
- * <b>What lives here.</b> Leases: on every member the granted leases and their attached keys, and on the leader also
- * the expiry of each lease.
+ * Leases: on every member the granted leases and their attached keys, and on the leader also the expiry of each lease.
  *
  * <pre>
  *   grant ---> in the wheel ---fires---> expired ---taken---> revoke proposed ---applied---> gone
@@ -11,14 +10,12 @@
  * <p>A renewal needs no log entry: it only stores the new expiry, and the timer wheel finds it when the old one fires.
  * A new leader restarts every lease, so none expires too early.
  *
- * <p><b>Where it stands.</b> Beside {@code mvcc}. The apply thread updates {@link dev.pharos.kvstore.lease.LeaseStore}
- * with each log entry, {@code operations} reads and renews leases, and {@link dev.pharos.kvstore.lease.LeaseReaper}
- * proposes entries through {@link dev.pharos.kvstore.lease.LeaseProposals}.
+ * <p>The apply thread updates {@link dev.pharos.kvstore.lease.LeaseStore} with each log entry, {@code operations} reads
+ * and renews leases, and {@link dev.pharos.kvstore.lease.LeaseReaper} proposes entries through {@link
+ * dev.pharos.kvstore.lease.LeaseProposals}.
  *
- * <p><b>Thread.</b> {@code LeaseStore} is thread-safe: one lock, held briefly and never during callbacks.
- * {@code LeaseRenewals} is thread-safe. The reaper has its own thread.
- *
- * <p><b>May use.</b> {@code model}, {@code failpoint}, {@code wire}'s values and errors, the JDK, {@code wire.retry}.
+ * <p>Threads: {@code LeaseStore} is thread-safe: one lock, held briefly and never during callbacks. {@code
+ * LeaseRenewals} is thread-safe. The reaper has its own thread.
  */
 @NullMarked
 package dev.pharos.kvstore.lease;

@@ -1,7 +1,7 @@
 /**
- * <b>What lives here.</b> The multi-version store: {@link dev.pharos.kvstore.mvcc.MvccStore} keeps every key with its
- * history of revisions, {@link dev.pharos.kvstore.mvcc.WriteTxn} changes it, {@link dev.pharos.kvstore.mvcc.ReadView}
- * reads it, and {@link dev.pharos.kvstore.mvcc.Compactor} removes old revisions.
+ * The multi-version store: {@link dev.pharos.kvstore.mvcc.MvccStore} keeps every key with its history of revisions,
+ * {@link dev.pharos.kvstore.mvcc.WriteTxn} changes it, {@link dev.pharos.kvstore.mvcc.ReadView} reads it, and {@link
+ * dev.pharos.kvstore.mvcc.Compactor} removes old revisions.
  *
  * <pre>
  *   begin - put, delete - end   one log entry  ->  staged rows, edited index, pending records
@@ -9,14 +9,8 @@
  *   compact                     logical now    ->  removal later, on the compactor's thread
  * </pre>
  *
- * <p><b>Where it stands.</b> Above the rows of {@code backend} and the keys of {@code index}; below the packages that
- * apply log entries and serve reads.
- *
- * <p><b>Thread.</b> The apply thread owns all changes. Views, scans, hashes and the history are thread-safe. The
- * compactor has its own thread.
- *
- * <p><b>May use.</b> {@code model}, {@code index}, {@code backend}, {@code mvcc.record}, {@code mvcc.read},
- * {@code raft}'s checks, {@code wire}'s values and errors.
+ * <p>Threads: the apply thread owns all changes. Views, scans, hashes and the history are thread-safe. The compactor
+ * has its own thread.
  */
 @NullMarked
 package dev.pharos.kvstore.mvcc;

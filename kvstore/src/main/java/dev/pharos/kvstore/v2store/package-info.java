@@ -1,14 +1,11 @@
 /**
- * <b>What lives here.</b> The tree of etcd's v2 API: the replicated {@link dev.pharos.kvstore.v2store.V2Store} with its
- * directories and TTLs, the {@link dev.pharos.kvstore.v2store.V2History} that watches read, and the JSON forms of both.
- * The tree is on disk, in a column family of its own, and has nothing to do with the keys of the v3 API.
+ * The tree of etcd's v2 API: the replicated {@link dev.pharos.kvstore.v2store.V2Store} with its directories and TTLs,
+ * the {@link dev.pharos.kvstore.v2store.V2History} that watches read, and the JSON forms of both. The tree is on disk,
+ * in a column family of its own, and has nothing to do with the keys of the v3 API.
  *
- * <p><b>Where it stands.</b> Below {@code apply}, which passes it the v2 entries of the log. Members of etcd 3.4 and
- * 3.5 apply the same entries, so the results and the indexes must be exactly theirs.
+ * <p>Members of etcd 3.4 and 3.5 apply the same entries, so the results and the indexes must be exactly theirs.
  *
- * <p><b>Thread.</b> The apply thread changes the tree. Any thread reads what is published.
- *
- * <p><b>May use.</b> {@code backend}, {@code cluster}, {@code mvcc} (for its write batch), Caffeine and Gson.
+ * <p>Threads: the apply thread changes the tree. Any thread reads what is published.
  */
 @NullMarked
 package dev.pharos.kvstore.v2store;

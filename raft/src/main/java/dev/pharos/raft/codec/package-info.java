@@ -1,15 +1,11 @@
 /**
- * <b>What lives here.</b> The encodings of etcd's raftpb: a small protobuf writer and reader, and one codec for each
- * value that is stored or sent. Scalars are written even if they are zero, as in etcd. Readers accept missing scalars
- * and skip unknown fields.
+ * The encodings of etcd's raftpb: a small protobuf writer and reader, and one codec for each value that is stored or
+ * sent. Scalars are written even if they are zero, as in etcd. Readers accept missing scalars and skip unknown fields.
  *
- * <p><b>Where it stands.</b> Between the values of {@code model} and everything that stores or sends them. Malformed
- * bytes always lead to a {@link dev.pharos.raft.codec.MalformedRecordException}, never to another exception or to an
- * allocation larger than the input.
+ * <p>Malformed bytes always lead to a {@link dev.pharos.raft.codec.MalformedRecordException}, never to another
+ * exception or to an allocation larger than the input.
  *
- * <p><b>Thread.</b> Any; a writer or reader is used by one thread at a time.
- *
- * <p><b>May use.</b> {@code model}, {@code java.lang}, {@code java.util}.
+ * <p>Threads: any; a writer or reader is used by one thread at a time.
  */
 @NullMarked
 package dev.pharos.raft.codec;

@@ -1,6 +1,5 @@
 /**
- * <b>What lives here.</b> The Raft log as the core sees it: the entries in memory, and which of them are committed, on
- * disk, and applied.
+ * The Raft log as the core sees it: the entries in memory, and which of them are committed, on disk, and applied.
  *
  * <pre>
  *      base        applied     handed to apply   persisted    handed to disk   last
@@ -11,13 +10,6 @@
  *
  * <p>All entries after the newest snapshot stay in memory, and some before it, for lagging followers. The terms of
  * earlier positions are known as far back as the log on disk goes, so that a leader can have these entries read.
- *
- * <p><b>Where it stands.</b> Below {@code core}, which updates the log. This package sends nothing and makes no
- * decisions of the protocol.
- *
- * <p><b>Thread.</b> The raft loop, as a part of the core.
- *
- * <p><b>May use.</b> {@code check}, {@code model}, {@code java.util}.
  */
 @NullMarked
 package dev.pharos.raft.log;

@@ -1,5 +1,5 @@
 /**
- * <b>What lives here.</b> A running member: {@link dev.pharos.raft.node.RaftNode} and the four actors behind it.
+ * A running member: {@link dev.pharos.raft.node.RaftNode} and the four actors behind it.
  *
  * <pre>
  *  callers, peers ---> [mailbox] ---> RaftLoop ---> Transport (messages that needn't wait for the disk)
@@ -15,12 +15,8 @@
  * <p>An actor processes the work in its mailbox and returns. Any thread may run it: in a running member, these are four
  * {@link dev.pharos.raft.node.ActorThread} threads, and in a simulation it is a scheduler.
  *
- * <p><b>Where it stands.</b> Above all other packages of this module.
- *
- * <p><b>Thread.</b> {@code raft-loop} owns the core, {@code raft-log} the log, {@code raft-apply} the state machine,
- * and {@code raft-reader} reads earlier entries from disk. Snapshots are saved and loaded on an executor.
- *
- * <p><b>May use.</b> All packages of this module except {@code replication} and {@code storage.disk}.
+ * <p>Threads: {@code raft-loop} owns the core, {@code raft-log} the log, {@code raft-apply} the state machine, and
+ * {@code raft-reader} reads earlier entries from disk. Snapshots are saved and loaded on an executor.
  */
 @NullMarked
 package dev.pharos.raft.node;

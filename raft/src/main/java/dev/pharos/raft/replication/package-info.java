@@ -1,5 +1,5 @@
 /**
- * <b>What lives here.</b> What a leader knows about each other member, and what it may send to it next.
+ * What a leader knows about each other member, and what it may send to it next.
  *
  * <pre>
  *                 the member accepts
@@ -14,12 +14,6 @@
  *      | SNAPSHOT | <-------------------------+
  *      +----------+
  * </pre>
- *
- * <p><b>Where it stands.</b> Below {@code core}, whose leader uses it to decide what to send.
- *
- * <p><b>Thread.</b> The raft loop, as a part of the core.
- *
- * <p><b>May use.</b> {@code check}, {@code model}, {@code quorum}, {@code java.util}.
  */
 @NullMarked
 package dev.pharos.raft.replication;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> Scenarios: golden files with the transcripts of several cores, which are controlled step by
- * step. A scenario file has a paragraph that explains it, and blocks with commands, a line {@code ----} and the output.
+ * Scenarios: golden files with the transcripts of several cores, which are controlled step by step. A scenario file has
+ * a paragraph that explains it, and blocks with commands, a line {@code ----} and the output.
  *
  * <pre>
  *   file --> ScenarioFile --> Scenario --> command.* --> stage.Stage --> Transcript
@@ -9,12 +9,8 @@
  *                 +------------- compared block by block, or rewritten --------+
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code command} and {@code stage}. Scenarios show known cases step by step, while
- * the {@code simulation} finds unknown ones with random inputs.
+ * <p>Scenarios show known cases step by step, while the {@code simulation} finds unknown ones with random inputs.
  *
- * <p><b>Thread.</b> That of the test. There is no clock: ticks are commands, and the scenario sets the election
- * timeouts.
- *
- * <p><b>May use.</b> {@code scenario.command}, {@code scenario.stage}, the JDK.
+ * <p>Threads: that of the test. There is no clock: ticks are commands, and the scenario sets the election timeouts.
  */
 package dev.pharos.raft.scenario;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> The fair queue that locks and elections are built on: contenders wait in a
- * {@code ContenderQueue}, and the first one gets a {@code HeadPosition}.
+ * The fair queue that locks and elections are built on: contenders wait in a {@code ContenderQueue}, and the first one
+ * gets a {@code HeadPosition}.
  *
  * <pre>
  *   enter --key written--&gt; waits for its predecessor --it is gone--&gt; HeadPosition --release--&gt; gone
@@ -8,11 +8,7 @@
  *     +-----------------------+--cancelled, failed, session lost--&gt; deletes its key --&gt; gone
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code session}, below the recipes for locks and elections.
- *
- * <p><b>Thread.</b> Any thread may call. Only {@code TimedFutures} blocks; a waiting contender uses no thread.
- *
- * <p><b>May use.</b> {@code retry}, {@code session}, the client.
+ * <p>Threads: any thread may call. Only {@code TimedFutures} blocks; a waiting contender uses no thread.
  */
 @NullMarked
 package dev.pharos.recipes.contention;

@@ -1,6 +1,5 @@
 /**
- * <b>What lives here.</b> {@code WorkQueue}: a distributed work queue that hands each item to one consumer at a time,
- * until it is acknowledged.
+ * {@code WorkQueue}: a distributed work queue that hands each item to one consumer at a time, until it is acknowledged.
  *
  * <pre>
  *   add --&gt; waiting --poll--&gt; claimed --ack--&gt; gone
@@ -10,11 +9,7 @@
  *    +--&gt; delayed &lt;--failed, retryAfter--+
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code contention}, whose queues keep idle workers from all waking at once.
- *
- * <p><b>Thread.</b> Any thread may call. Pending calls use no thread; handlers run on callback threads.
- *
- * <p><b>May use.</b> {@code retry}, {@code session}, {@code contention}, the client.
+ * <p>Threads: any thread may call. Pending calls use no thread; handlers run on callback threads.
  */
 @NullMarked
 package dev.pharos.recipes.queue;

@@ -1,7 +1,7 @@
 /**
- * <b>What lives here.</b> Retries for calls to the store when servers fail or responses are lost. {@code RetryingCall}
- * repeats an idempotent call until it succeeds. {@code RetryingCommitter} commits transactions that must not be applied
- * twice, and finds out whether an unanswered one was applied:
+ * Retries for calls to the store when servers fail or responses are lost. {@code RetryingCall} repeats an idempotent
+ * call until it succeeds. {@code RetryingCommitter} commits transactions that must not be applied twice, and finds out
+ * whether an unanswered one was applied:
  *
  * <pre>
  *   send --answered--------------------------------------------&gt; applied, or refused by its conditions
@@ -13,11 +13,7 @@
  * <p>{@code RetryBackoff} is the exponential backoff between attempts, {@code Timeouts} has the timeout arithmetic, and
  * {@code WriteConflictException} reports an optimistic update that lost every attempt to other writers.
  *
- * <p><b>Where it stands.</b> At the bottom of the recipes. Every recipe that must be sure of a write uses it.
- *
- * <p><b>Thread.</b> Any thread may call. Only {@code Timeouts} blocks.
- *
- * <p><b>May use.</b> The client, {@code wire.retry}.
+ * <p>Threads: any thread may call. Only {@code Timeouts} blocks.
  */
 @NullMarked
 package dev.pharos.recipes.retry;

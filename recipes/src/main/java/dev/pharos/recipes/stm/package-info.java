@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> {@code Stm}, software transactional memory: a function reads and writes keys, and all of it
- * is committed as one transaction.
+ * {@code Stm}, software transactional memory: a function reads and writes keys, and all of it is committed as one
+ * transaction.
  *
  * <pre>
  *   run the function: read keys, buffer writes --&gt; commit if no key has changed --&gt; done
@@ -8,12 +8,8 @@
  *     +-------------------- conflict -------------------+
  * </pre>
  *
- * <p><b>Where it stands.</b> Beside the other recipes, above {@code retry}.
- *
- * <p><b>Thread.</b> The function runs on the calling thread, or on a callback thread, and its {@code Transaction}
- * belongs to that thread.
- *
- * <p><b>May use.</b> {@code retry}, the client.
+ * <p>Threads: the function runs on the calling thread, or on a callback thread, and its {@code Transaction} belongs to
+ * that thread.
  */
 @NullMarked
 package dev.pharos.recipes.stm;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> {@code Topic}: publish and subscribe with stored messages. All subscribers get the same
- * messages in the same order, now or later.
+ * {@code Topic}: publish and subscribe with stored messages. All subscribers get the same messages in the same order,
+ * now or later.
  *
  * <pre>
  *   segment 7                        segment 8                 (closed by the one after it)
@@ -8,11 +8,7 @@
  *       ^ oldest is deleted first          ^ offset of a group      ^ watch
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code contention}, whose queues choose the active consumer of a group.
- *
- * <p><b>Thread.</b> Any thread may call. Listeners are called on callback threads, each with one message at a time.
- *
- * <p><b>May use.</b> {@code retry}, {@code session}, {@code contention}, the client.
+ * <p>Threads: any thread may call. Listeners are called on callback threads, each with one message at a time.
  */
 @NullMarked
 package dev.pharos.recipes.topic;

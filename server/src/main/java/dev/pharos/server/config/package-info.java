@@ -1,7 +1,7 @@
 /**
- * <b>What lives here.</b> The server's configuration: reads arguments, environment variables and a configuration file
- * with etcd's syntax, defaults, checks and error messages, and creates an immutable
- * {@link dev.pharos.server.config.ServerOptions}. {@link dev.pharos.server.config.ConfigReader} is the entry point.
+ * The server's configuration: reads arguments, environment variables and a configuration file with etcd's syntax,
+ * defaults, checks and error messages, and creates an immutable {@link dev.pharos.server.config.ServerOptions}. {@link
+ * dev.pharos.server.config.ConfigReader} is the entry point.
  *
  * <pre>
  *  arguments ---> CommandLineReader --+
@@ -10,12 +10,9 @@
  *                                                                                              ServerOptions
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code logging}, whose options it creates. The server's main class uses the reader;
- * the configured parts use the options.
+ * <p>The server's main class uses the reader; the configured parts use the options.
  *
- * <p><b>Thread.</b> The thread that starts the server reads the configuration; the result is immutable.
- *
- * <p><b>May use.</b> {@code logging}, SnakeYAML Engine, the JDK, {@code wire.text}.
+ * <p>Threads: the thread that starts the server reads the configuration; the result is immutable.
  */
 @NullMarked
 package dev.pharos.server.config;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> The gRPC services {@code Lock} and {@code Election}: two recipes that the server runs for its
- * clients, on ordinary keys.
+ * The gRPC services {@code Lock} and {@code Election}: two recipes that the server runs for its clients, on ordinary
+ * keys.
  *
  * <pre>
  *   no lease ---granted---> enqueuing ---older keys---> waiting ---none older---> acquired
@@ -16,13 +16,8 @@
  * <p>A lock is only as safe as its lease: a holder that was paused for longer than the TTL has lost the lock without
  * noticing. Guard writes that must not happen then with the create revision of the key, as a fencing token.
  *
- * <p><b>Where it stands.</b> Above the server's own operations, which it calls through
- * {@link dev.pharos.server.coordination.LocalKvClient} as a client would.
- *
- * <p><b>Thread.</b> Any; nothing blocks. The steps of a call run one at a time, on the threads that deliver the
- * responses and events.
- *
- * <p><b>May use.</b> {@code model}, {@code wire}, gRPC.
+ * <p>Threads: any; nothing blocks. The steps of a call run one at a time, on the threads that deliver the responses and
+ * events.
  */
 @NullMarked
 package dev.pharos.server.coordination;

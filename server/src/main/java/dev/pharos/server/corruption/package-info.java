@@ -1,17 +1,14 @@
 /**
- * <b>What lives here.</b> Checks that all members hold the same data. All members apply the same log, so they must have
- * the same hash at the same revision; a member that hasn't is corrupt.
- * {@link dev.pharos.server.corruption.InitialCorruptCheck} runs before a member serves,
- * {@link dev.pharos.server.corruption.PeriodicCorruptCheck} and {@link dev.pharos.server.corruption.CompactHashCheck}
- * run periodically on the leader and raise the CORRUPT alarm, which makes the cluster reject writes (rule 10.4).
+ * Checks that all members hold the same data. All members apply the same log, so they must have the same hash at the
+ * same revision; a member that hasn't is corrupt. {@link dev.pharos.server.corruption.InitialCorruptCheck} runs before
+ * a member serves, {@link dev.pharos.server.corruption.PeriodicCorruptCheck} and {@link
+ * dev.pharos.server.corruption.CompactHashCheck} run periodically on the leader and raise the CORRUPT alarm, which
+ * makes the cluster reject writes (rule 10.4).
  *
- * <p><b>Where it stands.</b> Above the peer client; {@code leadership} schedules the checks.
- * {@code PeriodicHashComparison} and {@code CompactHashComparison} decide what the collected hashes mean, without any
- * I/O.
+ * <p>{@code PeriodicHashComparison} and {@code CompactHashComparison} decide what the collected hashes mean, without
+ * any I/O.
  *
- * <p><b>Thread.</b> The checks block, so they need a thread of their own; one check runs at a time.
- *
- * <p><b>May use.</b> {@code logging}, {@code peer.client}.
+ * <p>Threads: the checks block, so they need a thread of their own; one check runs at a time.
  */
 @NullMarked
 package dev.pharos.server.corruption;

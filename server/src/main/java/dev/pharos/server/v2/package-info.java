@@ -1,14 +1,11 @@
 /**
- * <b>What lives here.</b> etcd's v2 API under {@code /v2/}: {@link dev.pharos.server.v2.V2Api} routes to one handler
- * each for keys, members, statistics and users.
+ * etcd's v2 API under {@code /v2/}: {@link dev.pharos.server.v2.V2Api} routes to one handler each for keys, members,
+ * statistics and users.
  *
- * <p><b>Where it stands.</b> Beside the JSON gateway, on the HTTP listeners for clients. It doesn't pass through gRPC,
- * so it authorizes and audits its requests itself.
+ * <p>It doesn't pass through gRPC, so it authorizes and audits its requests itself.
  *
- * <p><b>Thread.</b> The event loop of a connection owns its request. Directories are read on the threads for long
- * reads, and users and roles are changed on the thread {@code v2-auth}.
- *
- * <p><b>May use.</b> {@code http.exchange}, {@code http.gateway}, {@code auth}, {@code logging}, {@code receive}.
+ * <p>Threads: the event loop of a connection owns its request. Directories are read on the threads for long reads, and
+ * users and roles are changed on the thread {@code v2-auth}.
  */
 @NullMarked
 package dev.pharos.server.v2;

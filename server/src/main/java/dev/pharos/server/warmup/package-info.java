@@ -1,14 +1,10 @@
 /**
- * <b>What lives here.</b> {@link dev.pharos.server.warmup.WarmUp}: a starting server makes calls to itself, so that the
- * code between the sockets and the services is loaded, linked and compiled before the first clients connect. The calls
- * go to {@link dev.pharos.server.warmup.StubServices}, so they don't touch the store, the log, the metrics or any files
- * of the server.
+ * {@link dev.pharos.server.warmup.WarmUp}: a starting server makes calls to itself, so that the code between the
+ * sockets and the services is loaded, linked and compiled before the first clients connect. The calls go to {@link
+ * dev.pharos.server.warmup.StubServices}, so they don't touch the store, the log, the metrics or any files of the
+ * server.
  *
- * <p><b>Where it stands.</b> Beside the services. The server decides what to warm up.
- *
- * <p><b>Thread.</b> Its own thread and event loops, which end with the warm-up.
- *
- * <p><b>May use.</b> {@code listen}, {@code wire}, gRPC, the JDK.
+ * <p>Threads: its own thread and event loops, which end with the warm-up.
  */
 @NullMarked
 package dev.pharos.server.warmup;

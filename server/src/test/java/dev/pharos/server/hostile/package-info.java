@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> Attacks by misbehaving clients and peers on a server process with the default heap, and a
- * well-behaved client that must be served meanwhile.
+ * Attacks by misbehaving clients and peers on a server process with the default heap, and a well-behaved client that
+ * must be served meanwhile.
  *
  * <pre>
  *   Attack ---- sockets of a Target ----> AttackedServer <---- puts, gets, pages ---- HonestClient
@@ -8,14 +8,12 @@
  *                          it survives, serves and releases its memory
  * </pre>
  *
- * <p><b>Where it stands.</b> Outside the server: the tests use only its ports. To add an attack, add a constant to an
- * enum that implements {@code Attack}. A new enum also needs a class that extends {@code AttackTest}, and an entry in
- * {@code AttackCampaignTest}.
+ * <p>Outside the server: the tests use only its ports. To add an attack, add a constant to an enum that implements
+ * {@code Attack}. A new enum also needs a class that extends {@code AttackTest}, and an entry in {@code
+ * AttackCampaignTest}.
  *
- * <p><b>Thread.</b> Each connection of an attack has its own thread, and so does the well-behaved client. The test's
- * thread checks the results.
- *
- * <p><b>May use.</b> The processes of {@code chaos}, the connections of {@code blackbox}, gRPC, the generated messages.
+ * <p>Threads: each connection of an attack has its own thread, and so does the well-behaved client. The test's thread
+ * checks the results.
  */
 @NullMarked
 package dev.pharos.server.hostile;

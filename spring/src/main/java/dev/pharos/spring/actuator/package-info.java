@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> The health indicator and the endpoint {@code pharos}.
- *
- * <p><b>Where it stands.</b> Above the features, whose state it shows.
- *
- * <p><b>Thread.</b> Called on the threads of web requests.
- *
- * <p><b>May use.</b> {@code config}, {@code coordination}, {@code registration}.
+ * The health indicator and the endpoint {@code pharos}.
  */
 @NullMarked
 package dev.pharos.spring.actuator;

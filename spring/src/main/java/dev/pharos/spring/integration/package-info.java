@@ -1,11 +1,7 @@
 /**
- * <b>What lives here.</b> The lock registry and the leader election of Spring Integration.
+ * The lock registry and the leader election of Spring Integration.
  *
- * <p><b>Where it stands.</b> Between Spring Integration's interfaces and the recipes.
- *
- * <p><b>Thread.</b> Thread-safe. Candidates are called on a callback thread of the client.
- *
- * <p><b>May use.</b> {@code coordination}.
+ * <p>Threads: thread-safe. Candidates are called on a callback thread of the client.
  */
 @NullMarked
 package dev.pharos.spring.integration;

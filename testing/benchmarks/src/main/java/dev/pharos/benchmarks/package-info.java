@@ -1,12 +1,7 @@
 /**
- * <b>What lives here.</b> JMH benchmarks of the other modules.
+ * JMH benchmarks of the other modules.
  *
- * <p><b>Where it stands.</b> At the top: it may use everything, and nothing uses it. {@code docs/reference/performance.md}
- * contains the results and explains what limits them.
- *
- * <p><b>Thread.</b> The threads of JMH.
- *
- * <p><b>May use.</b> Everything.
+ * <p>{@code docs/reference/performance.md} contains the results and explains what limits them.
  */
 @NullMarked
 package dev.pharos.benchmarks;

@@ -1,7 +1,7 @@
 /**
- * <b>What lives here.</b> DNS service discovery: {@link dev.pharos.wire.dns.SrvResolver} looks up SRV records, and
- * {@link dev.pharos.wire.dns.SrvRecord} is one of them. Members use it to find each other, and clients to find members.
- * The names are those of etcd:
+ * DNS service discovery: {@link dev.pharos.wire.dns.SrvResolver} looks up SRV records, and {@link
+ * dev.pharos.wire.dns.SrvRecord} is one of them. Members use it to find each other, and clients to find members. The
+ * names are those of etcd:
  *
  * <pre>
  *   _etcd-server-ssl[-NAME]._tcp.DOMAIN    peer addresses of the members, with TLS
@@ -11,12 +11,6 @@
  * </pre>
  *
  * <p>{@link dev.pharos.wire.dns.HostHeader} protects loopback listeners against DNS rebinding.
- *
- * <p><b>Where it stands.</b> At the bottom. Server and client share it.
- *
- * <p><b>Thread.</b> Any. A lookup blocks.
- *
- * <p><b>May use.</b> The JDK alone, including the DNS provider of JNDI.
  */
 @NullMarked
 package dev.pharos.wire.dns;

@@ -1,13 +1,9 @@
 /**
- * <b>What lives here.</b> The errors of etcd's API: {@link dev.pharos.wire.error.EtcdError} lists them with their gRPC
- * codes and exact texts, because clients in every language recognise errors by the text. The other types format errors
- * for watches, the JSON gateway and Go programs, and say which ones are retried.
+ * The errors of etcd's API: {@link dev.pharos.wire.error.EtcdError} lists them with their gRPC codes and exact texts,
+ * because clients in every language recognise errors by the text. The other types format errors for watches, the JSON
+ * gateway and Go programs, and say which ones are retried.
  *
- * <p><b>Where it stands.</b> At the bottom. Servers create errors from this table, and clients recognise them by it.
- *
- * <p><b>Thread.</b> Any. All types are immutable.
- *
- * <p><b>May use.</b> {@code java.lang}, {@code java.util}, gRPC's {@code Status}.
+ * <p>Servers create errors from this table, and clients recognise them by it.
  */
 @NullMarked
 package dev.pharos.wire.error;

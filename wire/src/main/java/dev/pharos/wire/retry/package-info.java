@@ -1,11 +1,7 @@
 /**
- * <b>What lives here.</b> The exponential backoff between retries.
+ * The exponential backoff between retries.
  *
- * <p><b>Where it stands.</b> At the bottom. The server, the clients and the tools share it.
- *
- * <p><b>Thread.</b> Any, but only one at a time uses a backoff.
- *
- * <p><b>May use.</b> The JDK.
+ * <p>Threads: any, but only one at a time uses a backoff.
  */
 @NullMarked
 package dev.pharos.wire.retry;

@@ -1,12 +1,5 @@
 /**
- * <b>What lives here.</b> The commands {@code lock} and {@code elect}.
- *
- * <p><b>Where it stands.</b> Above {@code runtime}.
- *
- * <p><b>Thread.</b> The thread that runs the command.
- *
- * <p><b>May use.</b> {@code key} for key ranges, {@code runtime}, {@code arguments}, {@code output}, {@code text}, the
- * client, {@code wire}.
+ * The commands {@code lock} and {@code elect}.
  */
 @NullMarked
 package dev.pharos.cli.etcdctl.lock;

@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> Commands for the membership of a cluster.
- *
- * <p><b>Where it stands.</b> Above {@code runtime}.
- *
- * <p><b>Thread.</b> The thread that runs the command.
- *
- * <p><b>May use.</b> {@code runtime}, {@code arguments}, {@code output}, {@code text}, the client, {@code wire}.
+ * Commands for the membership of a cluster.
  */
 @NullMarked
 package dev.pharos.cli.etcdctl.member;

@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> A training run of {@code etcdutl}, in which the JVM records the classes for its archive.
- *
- * <p><b>Where it stands.</b> Above the program. The launcher runs it once.
- *
- * <p><b>Thread.</b> The main thread.
- *
- * <p><b>May use.</b> {@code etcdutl}, {@code etcdutl.console}, {@code output}, the database files of {@code kvstore}.
+ * A training run of {@code etcdutl}, in which the JVM records the classes for its archive.
  */
 @NullMarked
 package dev.pharos.cli.etcdutl.training;

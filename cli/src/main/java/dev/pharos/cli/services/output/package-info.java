@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> Services and instances as text and as JSON.
- *
- * <p><b>Where it stands.</b> Between {@code discover.registry} and the commands.
- *
- * <p><b>Thread.</b> Any; there is no mutable state.
- *
- * <p><b>May use.</b> {@code discover.registry}, the model and catalog of the discovery client, Gson.
+ * Services and instances as text and as JSON.
  */
 @NullMarked
 package dev.pharos.cli.services.output;

@@ -1,7 +1,6 @@
 /**
- * <b>What lives here.</b> {@link dev.pharos.client.watch.stream.ResumingWatchStream}, which multiplexes watches on one
- * stream and resumes them on the next; and {@link dev.pharos.client.watch.stream.WatchQueue}, a blocking queue for
- * tools.
+ * {@link dev.pharos.client.watch.stream.ResumingWatchStream}, which multiplexes watches on one stream and resumes them
+ * on the next; and {@link dev.pharos.client.watch.stream.WatchQueue}, a blocking queue for tools.
  *
  * <pre>
  *   waiting --create request--&gt; unconfirmed --created--&gt; live --canceled, compacted, rejected--&gt; ended
@@ -9,11 +8,7 @@
  *     +---- stream broke: resume after the last revision --+
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code channel}. It takes and returns protobuf messages.
- *
- * <p><b>Thread.</b> The event loop owns the state and delivers the notifications.
- *
- * <p><b>May use.</b> {@code channel}, {@code model}, {@code wire}.
+ * <p>Threads: the event loop owns the state and delivers the notifications.
  */
 @NullMarked
 package dev.pharos.client.watch.stream;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> The watch engine: which watcher has received which events, and what is sent next. It has no
- * thread and no clock of its own.
+ * The watch engine: which watcher has received which events, and what is sent next. It has no thread and no clock of
+ * its own.
  *
  * <p>Every watcher has a position: it has received all its events below that revision. Watchers at the same position
  * form a group with one cursor, so that advancing it moves all of them. Each stream has a main group, which is nearly
@@ -22,14 +22,7 @@
  * <p>Nothing is queued for a full connection: the missing events are read again later, from the recent events or the
  * history.
  *
- * <p><b>Where it stands.</b> Above {@code event}, {@code match} and {@code protocol}; {@code watch} provides the
- * thread.
- *
- * <p><b>Thread.</b> The hub's thread owns everything here; {@link dev.pharos.kvstore.watch.delivery.WatchEngine}
- * asserts it.
- *
- * <p><b>May use.</b> {@code kvstore.model}, the other watch packages except {@code watch} itself, {@code raft}'s
- * checks, {@code wire}'s values and errors.
+ * <p>Threads: the hub's thread owns everything here; {@link dev.pharos.kvstore.watch.delivery.WatchEngine} asserts it.
  */
 @NullMarked
 package dev.pharos.kvstore.watch.delivery;

@@ -1,14 +1,12 @@
 /**
- * <b>What lives here.</b> The interface to a disk: {@link dev.pharos.raft.storage.disk.Disk} for a directory and
- * {@link dev.pharos.raft.storage.disk.DiskFile} for a file in it. There is an implementation for real directories, and
- * {@link dev.pharos.raft.storage.disk.StorageException} for all failures of the storage.
+ * The interface to a disk: {@link dev.pharos.raft.storage.disk.Disk} for a directory and {@link
+ * dev.pharos.raft.storage.disk.DiskFile} for a file in it. There is an implementation for real directories, and {@link
+ * dev.pharos.raft.storage.disk.StorageException} for all failures of the storage.
  *
- * <p><b>Where it stands.</b> At the bottom of the storage packages. The interface promises only what a real disk does:
- * written data is durable only after {@code sync}, and names only after {@code syncDirectory}.
+ * <p>The interface promises only what a real disk does: written data is durable only after {@code sync}, and names only
+ * after {@code syncDirectory}.
  *
- * <p><b>Thread.</b> Different threads may use different files at the same time, but not the same file.
- *
- * <p><b>May use.</b> The JDK.
+ * <p>Threads: different threads may use different files at the same time, but not the same file.
  */
 @NullMarked
 package dev.pharos.raft.storage.disk;

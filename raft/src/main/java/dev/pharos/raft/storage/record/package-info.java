@@ -1,10 +1,9 @@
 /**
- * <b>What lives here.</b> The records of the log files: their frames, the running checksum that connects them, the
- * small values that only the log uses, and the check whether a damaged record was torn by a power failure
- * ({@link dev.pharos.raft.storage.record.TornWriteDetector}).
+ * The records of the log files: their frames, the running checksum that connects them, the small values that only the
+ * log uses, and the check whether a damaged record was torn by a power failure ({@link
+ * dev.pharos.raft.storage.record.TornWriteDetector}).
  *
- * <p><b>Where it stands.</b> Above {@code codec} and {@code disk}, below everything that uses segments. The format of a
- * record on disk:
+ * <p>The format of a record on disk:
  *
  * <pre>
  *   8 bytes, little-endian                    the record (walpb.Record)            0-7 zeros
@@ -13,10 +12,6 @@
  *  +-----------------------------+-------------------------------------------+-----------+
  *   a length of 0 is the end of the log          crc = CRC-32C over the data of all records so far
  * </pre>
- *
- * <p><b>Thread.</b> Each object is used by one thread only.
- *
- * <p><b>May use.</b> {@code codec}, {@code model}, {@code storage.disk}, {@code check}, the JDK.
  */
 @NullMarked
 package dev.pharos.raft.storage.record;

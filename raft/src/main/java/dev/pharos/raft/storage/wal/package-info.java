@@ -1,9 +1,8 @@
 /**
- * <b>What lives here.</b> Writing the log: {@link dev.pharos.raft.storage.wal.WriteAheadLog}, its options and input,
- * its segments, and the spare segments that are created in advance.
+ * Writing the log: {@link dev.pharos.raft.storage.wal.WriteAheadLog}, its options and input, its segments, and the
+ * spare segments that are created in advance.
  *
- * <p><b>Where it stands.</b> Above {@code storage.record}. The recovery opens existing logs for appending. The life of
- * a segment:
+ * <p>The recovery opens existing logs for appending. The life of a segment:
  *
  * <pre>
  *   0.tmp, zeros --(head written, synced)--> renamed, directory synced --> active --(full)-->
@@ -12,10 +11,7 @@
  *
  * <p>Nothing in a segment is acknowledged before its name is durable. At most the newest segment ends with zeros.
  *
- * <p><b>Thread.</b> {@code raft-log} owns the log. Spare segments are filled on an executor and handed over under a
- * lock.
- *
- * <p><b>May use.</b> {@code storage.record}, {@code storage.disk}, {@code model}, {@code check}, the JDK.
+ * <p>Threads: {@code raft-log} owns the log. Spare segments are filled on an executor and handed over under a lock.
  */
 @NullMarked
 package dev.pharos.raft.storage.wal;

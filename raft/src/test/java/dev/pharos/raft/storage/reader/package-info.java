@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> The tests of {@code storage.reader}.
- *
- * <p><b>Where it stands.</b> Beside the package that they test.
- *
- * <p><b>Thread.</b> One, unless a test says otherwise.
- *
- * <p><b>May use.</b> {@code storage.reader} and the packages below it, the simulated disk, the JDK.
+ * The tests of {@code storage.reader}.
  */
 @NullMarked
 package dev.pharos.raft.storage.reader;

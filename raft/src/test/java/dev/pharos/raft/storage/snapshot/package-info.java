@@ -1,11 +1,5 @@
 /**
- * <b>What lives here.</b> The tests of {@code storage.snapshot}.
- *
- * <p><b>Where it stands.</b> Beside the package that they test.
- *
- * <p><b>Thread.</b> One, unless a test says otherwise.
- *
- * <p><b>May use.</b> {@code storage.snapshot} and the packages below it, the simulated disk, the JDK.
+ * The tests of {@code storage.snapshot}.
  */
 @NullMarked
 package dev.pharos.raft.storage.snapshot;

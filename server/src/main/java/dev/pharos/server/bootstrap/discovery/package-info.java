@@ -1,8 +1,8 @@
 /**
- * <b>What lives here.</b> Discovery of the first members of a new cluster, in one of two ways.
- * {@link dev.pharos.server.bootstrap.discovery.TokenDiscovery} registers the founders under a token in a discovery
- * service, which is another Pharos or etcd cluster; {@link dev.pharos.server.bootstrap.discovery.DiscoveryKvClient} is
- * the client for it.
+ * Discovery of the first members of a new cluster, in one of two ways. {@link
+ * dev.pharos.server.bootstrap.discovery.TokenDiscovery} registers the founders under a token in a discovery service,
+ * which is another Pharos or etcd cluster; {@link dev.pharos.server.bootstrap.discovery.DiscoveryKvClient} is the
+ * client for it.
  *
  * <pre>
  *   /_etcd/registry/TOKEN/_config/size     number of founders; written by the operator beforehand
@@ -20,13 +20,7 @@
  * <p>{@link dev.pharos.kvstore.cluster.UrlListComparison} decides whether URLs that are written differently lead to the
  * same hosts and ports.
  *
- * <p><b>Where it stands.</b> Below {@code bootstrap}, which uses it for a member that has neither a log nor a list of
- * initial members.
- *
- * <p><b>Thread.</b> The starting thread, which blocks; each request has a timeout.
- *
- * <p><b>May use.</b> {@code config}, {@code logging}, gRPC, the generated messages, {@code wire.dns},
- * {@code wire.retry}.
+ * <p>Threads: the starting thread, which blocks; each request has a timeout.
  */
 @NullMarked
 package dev.pharos.server.bootstrap.discovery;

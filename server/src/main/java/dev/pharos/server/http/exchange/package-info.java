@@ -1,7 +1,6 @@
 /**
- * <b>What lives here.</b> A small HTTP/1.1 server on Netty. {@link dev.pharos.server.http.exchange.HttpConnection}
- * reads the requests of a connection one after the other and passes each as an
- * {@link dev.pharos.server.http.exchange.HttpServerExchange} to a
+ * A small HTTP/1.1 server on Netty. {@link dev.pharos.server.http.exchange.HttpConnection} reads the requests of a
+ * connection one after the other and passes each as an {@link dev.pharos.server.http.exchange.HttpServerExchange} to a
  * {@link dev.pharos.server.http.exchange.RequestHandler}, which responds immediately, later or in parts.
  *
  * <pre>
@@ -10,12 +9,8 @@
  *   next request <--- response ended and body read --- HttpServerExchange (complete response, or in parts)
  * </pre>
  *
- * <p><b>Where it stands.</b> Below all other HTTP packages; it doesn't know any paths.
- *
- * <p><b>Thread.</b> A connection and its exchanges belong to the event loop of the channel. Only a complete response
- * may be sent from other threads.
- *
- * <p><b>May use.</b> {@code receive}, Netty, {@code java.lang}, {@code java.util}.
+ * <p>Threads: a connection and its exchanges belong to the event loop of the channel. Only a complete response may be
+ * sent from other threads.
  */
 @NullMarked
 package dev.pharos.server.http.exchange;

@@ -1,7 +1,6 @@
 /**
- * <b>What lives here.</b> etcd's JSON gateway: each path under {@code /v3/} calls a gRPC method. The body of the
- * request is the message in JSON, and so is the response or error. Streams respond with one line per message, or with
- * one frame over a WebSocket.
+ * etcd's JSON gateway: each path under {@code /v3/} calls a gRPC method. The body of the request is the message in
+ * JSON, and so is the response or error. Streams respond with one line per message, or with one frame over a WebSocket.
  *
  * <pre>
  *   HTTP request ----+                                    +--- HttpGatewayResponse
@@ -9,13 +8,7 @@
  *   WebSocket -------+         '------ GatewayResponse ---+--- WebSocketGatewayCall
  * </pre>
  *
- * <p><b>Where it stands.</b> Above {@code http.exchange} and {@code http.json}. It reaches the services through a gRPC
- * channel.
- *
- * <p><b>Thread.</b> A call belongs to the event loop of its connection; gRPC's callbacks run on the same loop.
- *
- * <p><b>May use.</b> {@code receive}, {@code http.exchange}, {@code http.json}, {@code wire}, gRPC, protobuf, Netty,
- * {@code java.lang}, {@code java.util}.
+ * <p>Threads: a call belongs to the event loop of its connection; gRPC's callbacks run on the same loop.
  */
 @NullMarked
 package dev.pharos.server.http.gateway;

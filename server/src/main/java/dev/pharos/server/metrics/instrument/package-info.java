@@ -1,15 +1,11 @@
 /**
- * <b>What lives here.</b> Counters, gauges and histograms with cheap updates, and the
- * {@link dev.pharos.server.metrics.instrument.MetricRegistry} that writes them in the Prometheus text format, with
- * numbers formatted as by Go's client library. Prometheus' own Java library can't be used: it rejects gauges whose
- * names end in {@code _total} and appends that suffix to every counter, but etcd has both.
+ * Counters, gauges and histograms with cheap updates, and the {@link
+ * dev.pharos.server.metrics.instrument.MetricRegistry} that writes them in the Prometheus text format, with numbers
+ * formatted as by Go's client library. Prometheus' own Java library can't be used: it rejects gauges whose names end in
+ * {@code _total} and appends that suffix to every counter, but etcd has both.
  *
- * <p><b>Where it stands.</b> Below the metrics of the server. Independent of etcd.
- *
- * <p><b>Thread.</b> Thread-safe. Updating an instrument takes no lock and allocates nothing. Finding a child by its
- * label values does, so callers should look up children once and keep them.
- *
- * <p><b>May use.</b> {@code java.lang}, {@code java.math}, {@code java.util}.
+ * <p>Threads: thread-safe. Updating an instrument takes no lock and allocates nothing. Finding a child by its label
+ * values does, so callers should look up children once and keep them.
  */
 @NullMarked
 package dev.pharos.server.metrics.instrument;

@@ -1,13 +1,11 @@
 /**
- * <b>What lives here.</b> {@link dev.pharos.server.peer.client.PeerClient}, the HTTP client for other members' peer
- * URLs: it fetches the member list and versions, and sends the leader what only the leader can do.
+ * {@link dev.pharos.server.peer.client.PeerClient}, the HTTP client for other members' peer URLs: it fetches the member
+ * list and versions, and sends the leader what only the leader can do.
  *
- * <p><b>Where it stands.</b> The counterpart of {@code peer} and {@code peer.handler}. Used when a member starts, and
- * later by the services and the cluster version monitor.
+ * <p>The counterpart of {@code peer} and {@code peer.handler}. Used when a member starts, and later by the services and
+ * the cluster version monitor.
  *
- * <p><b>Thread.</b> Any; futures complete on the client's own threads.
- *
- * <p><b>May use.</b> {@code tls}, the JDK's HTTP client, Gson and {@code wire}.
+ * <p>Threads: any; futures complete on the client's own threads.
  */
 @NullMarked
 package dev.pharos.server.peer.client;

@@ -1,6 +1,6 @@
 /**
- * <b>What lives here.</b> The wire format of etcd's streams between members: frames around Raft messages, encoded and
- * decoded incrementally, and the header in front of a snapshot.
+ * The wire format of etcd's streams between members: frames around Raft messages, encoded and decoded incrementally,
+ * and the header in front of a snapshot.
  *
  * <pre>
  *   message stream   length:8 message
@@ -10,12 +10,10 @@
  *   snapshot         length:8 message, then the body
  * </pre>
  *
- * <p><b>Where it stands.</b> Below the connections. Invalid bytes cause a {@code MalformedRecordException}; memory
- * grows with the received bytes, not with the announced length.
+ * <p>Invalid bytes cause a {@code MalformedRecordException}; memory grows with the received bytes, not with the
+ * announced length.
  *
- * <p><b>Thread.</b> An encoder or decoder belongs to the event loop of its stream.
- *
- * <p><b>May use.</b> Netty's buffers and {@code raft}.
+ * <p>Threads: an encoder or decoder belongs to the event loop of its stream.
  */
 @NullMarked
 package dev.pharos.server.peer.codec;

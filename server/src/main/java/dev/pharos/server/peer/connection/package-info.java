@@ -1,6 +1,5 @@
 /**
- * <b>What lives here.</b> The connections to one other member:
- * {@link dev.pharos.server.peer.connection.PeerConnections} and its parts.
+ * The connections to one other member: {@link dev.pharos.server.peer.connection.PeerConnections} and its parts.
  *
  * <pre>
  *   messages in   PeerStreamReader, one for each stream type  ---> DeferredInbox
@@ -10,13 +9,8 @@
  *   health        Prober; PeerStatus combines what all connections report
  * </pre>
  *
- * <p><b>Where it stands.</b> Between the wire format and {@code PeerNetwork}, which knows the members.
- *
- * <p><b>Thread.</b> Each part belongs to one event loop. {@code PeerConnections} is thread-safe and doesn't block;
- * {@code SnapshotUploadStream} needs a thread that may block.
- *
- * <p><b>May use.</b> {@code tls}, {@code receive}, {@code http.exchange}, {@code listen}, {@code peer.codec}; Netty,
- * Gson.
+ * <p>Threads: each part belongs to one event loop. {@code PeerConnections} is thread-safe and doesn't block; {@code
+ * SnapshotUploadStream} needs a thread that may block.
  */
 @NullMarked
 package dev.pharos.server.peer.connection;

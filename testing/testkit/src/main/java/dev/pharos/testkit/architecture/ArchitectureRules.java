@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 /**
  * The architecture rules of one module, checked together in its architecture test: no package cycles, no dependencies
- * except those of the {@link PackageMap}, no meaningless or duplicate class names, a complete package-info in every
+ * except those of the {@link PackageMap}, no meaningless or duplicate class names, a package-info in every
  * package, and optionally pure packages and a maximum file size. Immutable: each method returns new rules.
  *
  * <pre>{@code

@@ -1,7 +1,7 @@
 /**
- * <b>What lives here.</b> The linearizability checker:
- * {@link dev.pharos.testkit.linearizability.LinearizabilityChecker} searches for an order of the operations that
- * respects real time and that a {@link dev.pharos.testkit.linearizability.SequentialModel} accepts.
+ * The linearizability checker: {@link dev.pharos.testkit.linearizability.LinearizabilityChecker} searches for an order
+ * of the operations that respects real time and that a {@link dev.pharos.testkit.linearizability.SequentialModel}
+ * accepts.
  *
  * <p>The algorithm is that of Wing and Gong (Testing and Verifying Concurrent Objects, 1993) with the cache of failed
  * configurations and the linked list of Lowe (Testing for Linearizability, 2017). Independent parts of a history are
@@ -37,13 +37,10 @@
  * Either there is an order with fewer unknown operations, which is impossible. Or the search abandoned an earlier
  * configuration from which such an order also continues, but then this one was not the first.
  *
- * <p><b>Where it stands.</b> Above {@code history}, which it reads. Below {@code models}, which implement
- * {@code SequentialModel}, and below the tests.
+ * <p>Below {@code models}, which implement {@code SequentialModel}, and below the tests.
  *
- * <p><b>Thread.</b> A checker contains only its model and its budget. Threads may share it if they may share these.
+ * <p>Threads: a checker contains only its model and its budget. Threads may share it if they may share these.
  * Everything else exists for one call of {@code check}, on the caller's thread.
- *
- * <p><b>May use.</b> {@code history} and the JDK.
  */
 @NullMarked
 package dev.pharos.testkit.linearizability;

@@ -19,18 +19,7 @@ class ArchitectureRulesTest {
             PackageMap.of(PLANTED + "tidy").allow("low").allow("high", "low");
 
     private static final String PAGE = """
-            /**
-             * <b>What lives here.</b> Words.
-             *
-             * <p><b>Where it stands.</b> At the
-             * bottom.
-             *
-             * <p><b>Thread.</b> Any.
-             *
-             * <p>A paragraph of its own is welcome.
-             *
-             * <p><b>May use.</b> Nothing.
-             */
+            /** Words. */
             package low;
             """;
 
@@ -158,31 +147,6 @@ class ArchitectureRulesTest {
         write("low/package-info.java", "package low;");
 
         assertBroken(ArchitectureRules.of(TIDY), TIDY).hasMessageContaining("has no Javadoc");
-    }
-
-    @Test
-    void a_page_with_a_missing_paragraph_fails() throws IOException {
-        write("low/package-info.java", PAGE.replace("<p><b>Thread.</b> Any.", ""));
-
-        assertBroken(ArchitectureRules.of(TIDY), TIDY)
-                .hasMessageContaining("has no paragraph <b>Thread.</b> in its place");
-    }
-
-    @Test
-    void a_page_in_another_order_fails() throws IOException {
-        write(
-                "low/package-info.java",
-                PAGE.replace("Thread.", "x").replace("May use.", "Thread.").replace("x", "May use."));
-
-        assertBroken(ArchitectureRules.of(TIDY), TIDY)
-                .hasMessageContaining("has no paragraph <b>May use.</b> in its place");
-    }
-
-    @Test
-    void a_page_with_a_bare_heading_fails() throws IOException {
-        write("low/package-info.java", PAGE.replace("<b>Thread.</b> Any.", "<b>Thread.</b>"));
-
-        assertBroken(ArchitectureRules.of(TIDY), TIDY).hasMessageContaining("says nothing under <b>Thread.</b>");
     }
 
     @Test
