@@ -26,7 +26,7 @@ public final class HttpLeaderClient implements LeaderClient {
         this.client = client;
     }
 
-    /** A lease that doesn't exist has a TTL of 0, which is not an error (rule 7.3). */
+    /** A lease that doesn't exist has a TTL of 0, which is not an error. */
     @Override
     public CompletionStage<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease) {
         return handleRejection(

@@ -25,8 +25,7 @@ import java.util.TreeMap;
 
 /**
  * The identity of this member and how it starts. An existing log determines the identity, and the initial-cluster
- * options no longer matter. Without a log the options decide (rule 9.9); when joining a running cluster, its members do
- * (rule 9.10).
+ * options no longer matter. Without a log the options decide; when joining a running cluster, its members do.
  *
  * @param founders the first entries of a new cluster; empty if there is a log, and for a member that joins
  * @param members the peers to connect to until this member has applied the cluster's membership

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
-/** Joins a running cluster: asks its members for the ID of the new member (rule 9.10). One thread. */
+/** Joins a running cluster: asks its members for the ID of the new member. One thread. */
 final class ClusterJoin {
     private final InitialCluster cluster;
     private final String name;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If the attempt fails or is canceled before that, it deletes its key.
  */
 final class AcquisitionAttempt {
-    /** TTL of the lease that is created for a caller that brings none (rule 11.2). */
+    /** TTL of the lease that is created for a caller that brings none. */
     static final long TTL_SECONDS = 60;
 
     private final LocalKvClient store;

@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Maps failures to the gRPC errors of the lock and election services. In etcd these services call the store through a
- * client, so its errors keep their message but get the code {@code UNKNOWN} (rule 11.3).
+ * client, so its errors keep their message but get the code {@code UNKNOWN}.
  */
 public final class CoordinationErrorMapper {
     private CoordinationErrorMapper() {}

@@ -3,7 +3,7 @@
  * same revision; a member that hasn't is corrupt. {@link dev.pharos.server.corruption.InitialCorruptCheck} runs before
  * a member serves, {@link dev.pharos.server.corruption.PeriodicCorruptCheck} and {@link
  * dev.pharos.server.corruption.CompactHashCheck} run periodically on the leader and raise the CORRUPT alarm, which
- * makes the cluster reject writes (rule 10.4).
+ * makes the cluster reject writes.
  *
  * <p>{@code PeriodicHashComparison} and {@code CompactHashComparison} decide what the collected hashes mean, without
  * any I/O.

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Detects that the cluster has no leader. It checks once per election timeout; from the third check in a row without a
- * leader on, it reports the loss at each check (rule 6.20). Owned by the timer thread.
+ * leader on, it reports the loss at each check. Owned by the timer thread.
  */
 public final class LeaderLossDetector {
     private static final int CHECKS_BEFORE_LOSS = 3;

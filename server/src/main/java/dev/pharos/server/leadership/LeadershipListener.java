@@ -88,7 +88,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
 
     /**
      * Starts lease expiry once this leader has applied everything that earlier leaders said about leases. All leases
-     * are extended by an election timeout, because nobody could renew them during the election (rule 7.10).
+     * are extended by an election timeout, because nobody could renew them during the election.
      */
     private void promoteLeasesIfLeading() {
         if (leadingTerm != 0 && leadingTerm == appliedTerm) {

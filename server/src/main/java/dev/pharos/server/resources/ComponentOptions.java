@@ -109,7 +109,7 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
         return new MembershipRules(options.bootstrap().maxLearners());
     }
 
-    /** The timeout of a request: five seconds and two election timeouts (rule 12.2). */
+    /** The timeout of a request: five seconds and two election timeouts. */
     public static long requestTimeoutMillis(RaftTiming timing) {
         return 5_000 + 2 * timing.election().toMillis();
     }

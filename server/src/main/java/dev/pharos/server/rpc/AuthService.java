@@ -116,7 +116,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         }
     }
 
-    /** Without a password, the client's own hash is stored (rule 8.14). */
+    /** Without a password, the client's own hash is stored. */
     @Override
     public void userChangePassword(
             AuthUserChangePasswordRequest request, StreamObserver<AuthUserChangePasswordResponse> call) {

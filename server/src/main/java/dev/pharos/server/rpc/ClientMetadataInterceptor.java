@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the metadata of a call: whether the client requires a leader (rule 12.6), and its API version. */
+/** Validates the metadata of a call: whether the client requires a leader, and its API version. */
 public final class ClientMetadataInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> API_VERSION = Metadata.Key.of("client-api-version", new RawBytes());
     static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);

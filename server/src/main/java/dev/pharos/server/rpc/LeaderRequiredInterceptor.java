@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the open streams whose clients require a leader (rule 12.6), and ends them when it is lost. Watch streams are
+ * Tracks the open streams whose clients require a leader, and ends them when it is lost. Watch streams are
  * excluded: the watch hub ends them itself, and they send too many messages for one more wrapper.
  */
 public final class LeaderRequiredInterceptor implements ServerInterceptor {

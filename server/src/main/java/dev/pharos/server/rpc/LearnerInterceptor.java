@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Rejects calls that a learner doesn't serve (rule 9.4). Range requests pass, because only the operation can tell
+ * Rejects calls that a learner doesn't serve. Range requests pass, because only the operation can tell
  * whether they are serializable.
  */
 public final class LearnerInterceptor implements ServerInterceptor {

@@ -143,7 +143,7 @@ public final class SnapshotStreamer implements AutoCloseable {
         }
     }
 
-    /** Sends the written bytes in messages of equal size; the last one may be shorter (rule 10.9). */
+    /** Sends the written bytes in messages of equal size; the last one may be shorter. */
     private static final class ChunkOutputStream extends OutputStream {
         private final ServerCallStreamObserver<SnapshotResponse> call;
         private final FlowControl flowControl;

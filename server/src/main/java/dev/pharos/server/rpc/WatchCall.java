@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One watch stream of one client. It passes requests to the watch hub and sends the hub's responses. The next request
- * is read when the hub has finished the previous one. A client that has half-closed the stream keeps receiving events
- * (rule 6.23).
+ * is read when the hub has finished the previous one. A client that has half-closed the stream keeps receiving events.
  *
  * <p>gRPC's callbacks come one at a time, on the connection's event loop; only the hub's thread sends.
  */

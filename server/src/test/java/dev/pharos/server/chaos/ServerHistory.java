@@ -153,7 +153,7 @@ final class ServerHistory {
                 .toList();
     }
 
-    /** Calculates HashKV by its definition (rule 10.7). */
+    /** Calculates HashKV by its definition. */
     int hashAt(long at, long compactRevision) {
         boolean anyLives =
                 byKey.keySet().stream().anyMatch(key -> pairAt(key, at).isPresent());

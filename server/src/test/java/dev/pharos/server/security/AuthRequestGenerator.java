@@ -88,7 +88,7 @@ final class AuthRequestGenerator {
             // 3.4.23 shows what was granted to the role root; later releases show that it may do everything.
             case 1, 2 -> new Step(caller, "RoleGet", "role: '%s'".formatted(isCurrent ? role() : user()));
             case 3 -> new Step(caller, pick("UserList", "RoleList"), "");
-            // 3.4.23 has no AuthStatus. 3.6 keeps it for root; Pharos answers anybody, like 3.7 (rule 8.3).
+            // 3.4.23 has no AuthStatus. 3.6 keeps it for root; Pharos answers anybody, like 3.7.
             case 4 -> new Step("root", "AuthStatus", "");
             // 3.4.23 lets anybody list alarms, and has other error texts for HashKV.
             default -> new Step(caller, pick("Alarm", "HashKV"), "");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests rule 9.9: a member of another cluster that tries to connect to one of ours is rejected, and logs the reason.
+ * A member of another cluster that tries to connect to one of ours is rejected, and logs the reason.
  */
 @Timeout(180)
 class ForeignMemberTest {

@@ -13,7 +13,7 @@ import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 
-/** Returns the hash of this member's data, which is the same on all members with the same data (rule 10.7). */
+/** Returns the hash of this member's data, which is the same on all members with the same data. */
 public final class HashKvRequestHandler {
     private final String clusterId;
     private final MaintenanceOperations maintenance;

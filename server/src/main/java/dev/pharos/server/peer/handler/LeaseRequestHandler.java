@@ -16,7 +16,7 @@ import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
 import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
 import io.netty.buffer.Unpooled;
 
-/** Handles lease requests that followers forward to the leader, which alone knows the deadlines (rules 7.4 and 7.6). */
+/** Handles lease requests that followers forward to the leader, which alone knows the deadlines. */
 public final class LeaseRequestHandler {
     private static final String PROTOBUF = "application/protobuf";
     private static final String NOT_FOUND = "lease not found";

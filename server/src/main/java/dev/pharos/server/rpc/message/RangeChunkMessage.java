@@ -9,8 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One chunk of a streamed range. Only the last chunk contains the header, whether there are more pairs, and the count
- * (rule 2.12).
+ * One chunk of a streamed range. Only the last chunk contains the header, whether there are more pairs, and the count.
  */
 public final class RangeChunkMessage implements EncodedMessage {
     private final List<Bytes> pairs;
