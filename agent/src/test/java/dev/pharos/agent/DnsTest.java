@@ -223,7 +223,7 @@ class DnsTest {
                                 record.getTTL() == 60 && record.rdataToString().equals("127.0.0.1")));
         assertThat(dns.lookUp("my.shop.service.pharos", Type.SRV)).containsExactly("1 100 1 localhost.");
 
-        register("My.Shop/adjustments/1", "{status:'draining'}");
+        register("My.Shop/overrides/1", "{status:'draining'}");
         dns.awaitAnswer("my.shop.service.pharos", Type.A, "NXDOMAIN");
     }
 
@@ -265,7 +265,7 @@ class DnsTest {
         register("mail/instances/10.3.0.1:25", "{host:'10.3.0.1',ports:{smtp:25}}");
         dns.awaitAnswer("mail.svc.example.org", Type.A, "10.3.0.1", "10.3.0.9");
 
-        register("mail/adjustments/10.3.0.1:25", "{status:'maintenance'}");
+        register("mail/overrides/10.3.0.1:25", "{status:'maintenance'}");
         dns.awaitAnswer("mail.svc.example.org", Type.A, "10.3.0.9");
         assertThat(client.kv().get("/skydns/org/example/svc/mail/foreign")).isPresent();
     }

@@ -161,7 +161,7 @@ final class RegisterProcessTest {
         Process process = start("register", "alone", "--id=x", "--host=h", "--port=http=80", "--grace=0s");
         try (BufferedReader changes = watching.inputReader()) {
             assertThat(changes.readLine()).endsWith("  alone/x  came: up, weight 100, at h:80");
-            client.kv().put("discovery/alone/adjustments/x", "{\"weight\":5}");
+            client.kv().put("discovery/alone/overrides/x", "{\"weight\":5}");
             assertThat(changes.readLine()).endsWith("  alone/x  weight 100 -> 5");
             client.kv().put("discovery/alone/settings", "{\"guard\":\"off\"}");
             assertThat(changes.readLine()).endsWith("  alone  settings - -> guard=off");

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * <pre>
  *   FOLDER/SERVICE/instances/ID      what an instance registered; attached to its lease
- *   FOLDER/SERVICE/adjustments/ID    an operator's override of it; permanent, or attached to a lease of its own
+ *   FOLDER/SERVICE/overrides/ID      an operator's override of it; permanent, or attached to a lease of its own
  *   FOLDER/SERVICE/settings          settings of the whole service
  *   FOLDER.followers/SERVICE/ID      a consumer's acknowledgement ({@link ConsumerAck}); attached to its lease
  * </pre>
@@ -31,7 +31,7 @@ public record DiscoveryKeys(String folder) {
     /** What a key contains. */
     public enum KeyType {
         INSTANCE("instances"),
-        OVERRIDE("adjustments"),
+        OVERRIDE("overrides"),
         SETTINGS(DiscoveryKeys.SETTINGS);
 
         private final String segment;

@@ -33,7 +33,7 @@ final class DiscoveryKeysTest {
     /** A catalog would fail on such a key, and lose the changes of other services that arrive with it. */
     @Test
     void keys_with_an_empty_name_are_ignored() {
-        assertThat(KEYS.parse(Bytes.fromUtf8("discovery/a/adjustments/"))).isEmpty();
+        assertThat(KEYS.parse(Bytes.fromUtf8("discovery/a/overrides/"))).isEmpty();
         assertThat(KEYS.parse(Bytes.fromUtf8("discovery//settings"))).isEmpty();
     }
 

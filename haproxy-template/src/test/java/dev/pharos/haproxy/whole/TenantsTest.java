@@ -64,8 +64,8 @@ final class TenantsTest {
             awaitValue(root, "discovery.followers/pay/", "");
 
             root.kv().put("discovery/orders/instances/1", instance("127.0.0.1", first));
-            root.kv().put("discovery/orders/adjustments/", "{}");
-            root.kv().put("discovery/orders/adjustments/1", "{\"weight\":1000001}");
+            root.kv().put("discovery/orders/overrides/", "{}");
+            root.kv().put("discovery/orders/overrides/1", "{\"weight\":1000001}");
             root.kv().put("discovery/orders/settings", "{\"hosts\":\"pay\",\"backend-lines\":\"nonsense\"}");
             root.kv().put("discovery/pay/instances/1", instance("localhost", moved));
             proxy.awaitServers("pay", Set.of("moved"));

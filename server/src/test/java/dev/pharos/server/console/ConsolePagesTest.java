@@ -113,7 +113,7 @@ class ConsolePagesTest {
                 "", "null", "[]", "{\"host\":{}}", "{\"host\":\"h\",\"status\":\"odd\"}", "[".repeat(100_000))) {
             Stream.of(
                             "junk/s/instances/i",
-                            "junk/s/adjustments/i",
+                            "junk/s/overrides/i",
                             "junk/s/settings",
                             "pharos.haproxy/junk/p/status",
                             "pharos.haproxy/junk/status")
@@ -277,7 +277,7 @@ class ConsolePagesTest {
     @Test
     void prometheus_gets_targets_with_labels_and_overrides() {
         client.put("discovery/orders/instances/one", INSTANCE);
-        client.put("discovery/orders/adjustments/one", "{\"status\":\"draining\"}");
+        client.put("discovery/orders/overrides/one", "{\"status\":\"draining\"}");
         client.put("discovery/orders/instances/portless", "{\"host\":\"h\"}");
         client.put("discovery/orders-old/instances/two", INSTANCE);
 

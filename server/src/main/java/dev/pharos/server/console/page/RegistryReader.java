@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the registered instances, in the layout and the format of the discovery client. */
 final class RegistryReader {
     private static final String INSTANCES = "instances";
-    private static final String OVERRIDES = "adjustments";
+    private static final String OVERRIDES = "overrides";
     private static final Set<String> AVAILABLE = Set.of("up", "warming", "degraded");
     private static final Set<String> UNAVAILABLE = Set.of("failing", "draining", "maintenance");
     private static final int DEFAULT_WEIGHT = 100;
