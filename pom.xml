@@ -82,6 +82,9 @@
     <!-- The number of JVMs that run the test classes of a module. Most tests wait for processes, elections and expiring
          leases, so several can run at once. -->
     <test.forks>2</test.forks>
+    <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
+    <tests.left.out>Not run: the long tests (mvn -Pfull verify), and the nightly ones (.ci/nightly).</tests.left.out>
+    <maven.test.skip>false</maven.test.skip>
     <campaign>false</campaign>
     <seeds />
     <scenarios.rewrite />
@@ -385,6 +388,7 @@
             <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
+              <pharos.test.records>${test.records}</pharos.test.records>
               <pharos.simulation.campaign>${campaign}</pharos.simulation.campaign>
               <pharos.simulation.seeds>${seeds}</pharos.simulation.seeds>
               <pharos.simulation.seed>${simulation.seed}</pharos.simulation.seed>
@@ -447,6 +451,11 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf.plugin.version}</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>

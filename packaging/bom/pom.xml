@@ -76,6 +76,19 @@
     </dependencies>
   </dependencyManagement>
 
+  <!-- This is the first module, in which Maven looks up the plugin of "mvn spotless:apply". -->
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
+
   <profiles>
     <profile>
       <id>release</id>

@@ -1,9 +1,8 @@
 package dev.pharos.agent;
 
-import dev.pharos.client.ConnectionFlags;
-
 import dev.pharos.agent.dns.DnsRecords;
 import dev.pharos.agent.listen.TcpGateway;
+import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.dns.SrvRecord;
 import dev.pharos.wire.text.GoDuration;
@@ -31,8 +30,6 @@ interface AgentCommand {
      */
     AgentLifecycle start() throws IOException;
 
-
-
     /**
      * Parses a command line. {@link CommandLine#getCommand} of the result is an {@code AgentCommand}.
      *
@@ -59,8 +56,12 @@ interface AgentCommand {
                 .getCommandSpec()
                 .addOption(OptionSpec.builder("-h", "--help")
                         .usageHelp(true)
-                        .description("show this help").build())
-.addOption(OptionSpec.builder("--version").versionHelp(true).description("show the version").build());
+                        .description("show this help")
+                        .build())
+                .addOption(OptionSpec.builder("--version")
+                        .versionHelp(true)
+                        .description("show the version")
+                        .build());
 
         List<String> flags = arguments;
         if (!(command instanceof AgentOptions)) {

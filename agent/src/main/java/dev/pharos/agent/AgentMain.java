@@ -1,8 +1,8 @@
 package dev.pharos.agent;
-import dev.pharos.wire.BuildInfo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.wire.BuildInfo;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -39,10 +39,10 @@ public final class AgentMain {
                 exit(0, FileDescriptor.out, commandLine.getUsageMessage().stripTrailing());
             }
             if (commandLine.isVersionHelpRequested()) {
- exit(0, FileDescriptor.out, BuildInfo.current().line());
-}
-AgentLifecycle.LOG.log(System.Logger.Level.INFO, "starting the agent of Pharos {0}", BuildInfo.current());
-AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
+                exit(0, FileDescriptor.out, BuildInfo.current().line());
+            }
+            AgentLifecycle.LOG.log(System.Logger.Level.INFO, "starting the agent of Pharos {0}", BuildInfo.current());
+            AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
             notifySystemd();
             new CountDownLatch(1).await();

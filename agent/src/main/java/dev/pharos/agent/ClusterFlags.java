@@ -1,38 +1,30 @@
 package dev.pharos.agent;
 
-import dev.pharos.client.ConnectionFlags;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
-
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
+import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.dns.SrvRecord;
-import dev.pharos.wire.dns.SrvResolver;
-import dev.pharos.wire.dns.SrvResolver.SrvLookupException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The flags that say how the agent connects to a cluster. */
 final class ClusterFlags {
-@Mixin
-final Common common = new Common(ConnectionFlags.ALL);
+    @Mixin
+    final Common common = new Common(ConnectionFlags.ALL);
 
-@Option(
+    @Option(
             names = "--endpoints-auto-sync-interval",
             paramLabel = "TIME",
             defaultValue = "0s",
@@ -56,22 +48,25 @@ final Common common = new Common(ConnectionFlags.ALL);
     @Option(names = "--max-recv-bytes", paramLabel = "BYTES", description = "largest response of the cluster")
     int maxResponseBytes = Integer.MAX_VALUE;
 
-boolean hasCertificate() {
- return common.values().value("cert").isPresent();
-}
+    boolean hasCertificate() {
+        return common.values().value("cert").isPresent();
+    }
 
-/** Returns the URLs of the members, separated by commas. */
-String urls() throws IOException {
-  return common.members().stream().map(ConnectionFlags.Member::url).collect(Collectors.joining(","));
-}
+    /** Returns the URLs of the members, separated by commas. */
+    String urls() throws IOException {
+        return common.members().stream().map(ConnectionFlags.Member::url).collect(Collectors.joining(","));
+    }
 
-/** Creates a client of the members at these URLs, which are separated by commas. */
-Client connect(String urls) {
-  ClientBuilder builder = common.values().with("discovery-srv", "").with("endpoints", urls).builder()
-     .keepAlive(pingInterval, pingTimeout)
-     .messageLimits(new MessageLimits(MessageLimits.defaults().maxSendBytes(), maxResponseBytes));
-  return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
-}
+    /** Creates a client of the members at these URLs, which are separated by commas. */
+    Client connect(String urls) {
+        ClientBuilder builder = common.values()
+                .with("discovery-srv", "")
+                .with("endpoints", urls)
+                .builder()
+                .keepAlive(pingInterval, pingTimeout)
+                .messageLimits(new MessageLimits(MessageLimits.defaults().maxSendBytes(), maxResponseBytes));
+        return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
+    }
 
     /** Creates a client for the calls of others, which may have passwords and tokens even if the agent has no user. */
     Client connectForProxy(String urls) {
@@ -85,35 +80,41 @@ Client connect(String urls) {
         return connect(urls);
     }
 
+    /** The {@link ConnectionFlags} as a mixin. */
+    static final class Common {
+        private final List<OptionSpec> options = new ArrayList<>();
 
-/** The {@link ConnectionFlags} as a mixin. */
-static final class Common {
- private final List<OptionSpec> options = new ArrayList<>();
+        Common(List<ConnectionFlags.Definition> flags) {
+            for (ConnectionFlags.Definition flag : flags) {
+                options.add(OptionSpec.builder("--" + flag.name())
+                        .type(flag.label().isEmpty() ? Boolean.class : String.class)
+                        .paramLabel(flag.label())
+                        .description(flag.description())
+                        .build());
+            }
+        }
 
- Common(List<ConnectionFlags.Definition> flags) {
- for (ConnectionFlags.Definition flag : flags) {
-  options.add(OptionSpec.builder("--" + flag.name()).type(flag.label().isEmpty() ? Boolean.class : String.class).paramLabel(flag.label()).description(flag.description()).build());
-}
- }
+        @Spec
+        void addTo(CommandSpec command) {
+            options.forEach(command::addOption);
+        }
 
- @Spec
- void addTo(CommandSpec command) {
-   options.forEach(command::addOption);
- }
+        ConnectionFlags values() {
+            Map<String, String> given = new HashMap<>();
+            options.stream()
+                    .filter(option -> option.getValue() != null)
+                    .forEach(option ->
+                            given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
+            return ConnectionFlags.of(given, System.getenv());
+        }
 
- ConnectionFlags values() {
- Map<String, String> given = new HashMap<>();
-options.stream().filter(option -> option.getValue() != null).forEach(option -> given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
-return ConnectionFlags.of(given, System.getenv());
- }
-
- /** @throws IOException if DNS has none, which is no mistake in the command line */
- List<ConnectionFlags.Member> members() throws IOException {
-   try {
-     return values().members();
-   } catch (IllegalArgumentException none) {
-     throw new IOException(none.getMessage(), none);
-   }
- }
-}
+        /** @throws IOException if DNS has none, which is no mistake in the command line */
+        List<ConnectionFlags.Member> members() throws IOException {
+            try {
+                return values().members();
+            } catch (IllegalArgumentException none) {
+                throw new IOException(none.getMessage(), none);
+            }
+        }
+    }
 }

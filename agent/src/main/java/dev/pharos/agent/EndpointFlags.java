@@ -1,23 +1,21 @@
 package dev.pharos.agent;
 
-import java.time.Instant;
-import dev.pharos.wire.tls.PemFiles;
-import java.nio.file.Files;
-import dev.pharos.wire.tls.CertificateAuthority;
-import java.net.InetAddress;
-
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
-
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.proxy.ProxyMembers;
 import dev.pharos.client.kv.Namespace;
+import dev.pharos.wire.tls.CertificateAuthority;
+import dev.pharos.wire.tls.PemFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -263,16 +261,21 @@ final class EndpointFlags {
                 .toList();
     }
 
-/** Creates a certificate for loopback and an address, unless there is one that hasn't expired. */
-private static void selfSign(Path certificate, Path key, InetAddress address, int years) throws IOException {
-  if (Files.exists(certificate) && PemFiles.loadCertificates(certificate)[0].getNotAfter().toInstant().isAfter(Instant.now())) {
-     return;
-  }
-  List<String> hosts = List.of("localhost", "127.0.0.1", "::1", address.getHostAddress());
-  try {
-    CertificateAuthority.write(CertificateAuthority.selfSigned(hosts, Duration.ofDays(365L * years)), certificate, key);
-  } catch (IllegalStateException failure) {
-    throw new IOException("--auto-tls " + failure.getMessage() + "; use --cert-file and --key-file", failure);
-  }
-}
+    /** Creates a certificate for loopback and an address, unless there is one that hasn't expired. */
+    private static void selfSign(Path certificate, Path key, InetAddress address, int years) throws IOException {
+        if (Files.exists(certificate)
+                && PemFiles.loadCertificates(certificate)[0]
+                        .getNotAfter()
+                        .toInstant()
+                        .isAfter(Instant.now())) {
+            return;
+        }
+        List<String> hosts = List.of("localhost", "127.0.0.1", "::1", address.getHostAddress());
+        try {
+            CertificateAuthority.write(
+                    CertificateAuthority.selfSigned(hosts, Duration.ofDays(365L * years)), certificate, key);
+        } catch (IllegalStateException failure) {
+            throw new IOException("--auto-tls " + failure.getMessage() + "; use --cert-file and --key-file", failure);
+        }
+    }
 }

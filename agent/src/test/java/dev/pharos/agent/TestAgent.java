@@ -19,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -86,15 +85,7 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
     }
 
     Process startProcess(String endpoint, String... flags) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                TestJvm.JAVA,
-                TestJvm.OPTIONS,
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx192m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                AgentMain.class.getName()));
+        List<String> command = TestJvm.command(AgentMain.class.getName(), "-Xmx192m", "-XX:+ExitOnOutOfMemoryError");
         command.addAll(arguments(endpoint, flags));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

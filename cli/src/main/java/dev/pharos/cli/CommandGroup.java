@@ -1,27 +1,27 @@
 package dev.pharos.cli;
-import dev.pharos.cli.cluster.ClusterCommand;
 
-import dev.pharos.cli.completion.CompletionNode.Choice;
-import dev.pharos.cli.services.WatchServicesCommand;
-import dev.pharos.cli.services.ListServicesCommand;
-import dev.pharos.cli.services.GrantServiceCommand;
-import dev.pharos.cli.services.ResetInstanceCommand;
-import dev.pharos.cli.runtime.Command;
-import java.util.Comparator;
-import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.arguments.CommandSyntax;
-import dev.pharos.cli.services.AdjustInstanceCommand;
-import dev.pharos.cli.services.ServicesContext;
-import dev.pharos.cli.completion.CompletionNode;
-import dev.pharos.cli.arguments.FlagHelp;
-import java.util.stream.Stream;
-import dev.pharos.cli.services.ShowServiceCommand;
-import dev.pharos.cli.services.ServiceSettingsCommand;
-import java.util.ArrayList;
-import dev.pharos.cli.services.register.RegisterServiceCommand;
-import java.util.List;
 import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.arguments.FlagHelp;
+import dev.pharos.cli.cluster.ClusterCommand;
+import dev.pharos.cli.completion.CompletionNode;
+import dev.pharos.cli.completion.CompletionNode.Choice;
+import dev.pharos.cli.output.AlignedColumns;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.services.AdjustInstanceCommand;
+import dev.pharos.cli.services.GrantServiceCommand;
+import dev.pharos.cli.services.ListServicesCommand;
+import dev.pharos.cli.services.ResetInstanceCommand;
+import dev.pharos.cli.services.ServiceSettingsCommand;
+import dev.pharos.cli.services.ServicesContext;
+import dev.pharos.cli.services.ShowServiceCommand;
+import dev.pharos.cli.services.WatchServicesCommand;
+import dev.pharos.cli.services.register.RegisterServiceCommand;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A subcommand of {@code pharos} that has commands of its own.
@@ -41,12 +41,21 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
     }
 
     static CommandGroup services() {
-        return new CommandGroup("services",
-            "Shows and manages the services in a registry. Variables such as ETCDCTL_ENDPOINTS set the flags\nfor the connection, too; a flag beats them.",
-            ServicesContext.FLAGS,
-            List.of(new ListServicesCommand(), new ShowServiceCommand(), new WatchServicesCommand(), new RegisterServiceCommand(),
-               AdjustInstanceCommand.drain(), AdjustInstanceCommand.offline(), AdjustInstanceCommand.weight(),
-               new ResetInstanceCommand(), new ServiceSettingsCommand(), new GrantServiceCommand()));
+        return new CommandGroup(
+                "services",
+                "Shows and manages the services in a registry. Variables such as ETCDCTL_ENDPOINTS set the flags\nfor the connection, too; a flag beats them.",
+                ServicesContext.FLAGS,
+                List.of(
+                        new ListServicesCommand(),
+                        new ShowServiceCommand(),
+                        new WatchServicesCommand(),
+                        new RegisterServiceCommand(),
+                        AdjustInstanceCommand.drain(),
+                        AdjustInstanceCommand.offline(),
+                        AdjustInstanceCommand.weight(),
+                        new ResetInstanceCommand(),
+                        new ServiceSettingsCommand(),
+                        new GrantServiceCommand()));
     }
 
     static CommandGroup cluster() {
@@ -54,7 +63,9 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
     }
 
     Optional<Command> command(String path) {
-        return commands.stream().filter(command -> command.syntax().path().equals(path)).findFirst();
+        return commands.stream()
+                .filter(command -> command.syntax().path().equals(path))
+                .findFirst();
     }
 
     /** Returns the index of the first argument that is neither a flag nor the value of a flag; -1 if there is none. */
@@ -65,7 +76,8 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
             if (!argument.startsWith("-")) {
                 return index;
             }
-            boolean takesNext = flags.stream().anyMatch(flag -> flag.takesValue()
+            boolean takesNext = flags.stream()
+                    .anyMatch(flag -> flag.takesValue()
                             && (argument.equals("--" + flag.name()) || argument.equals("-" + flag.shorthand())));
             index += takesNext ? 2 : 1;
         }
@@ -74,7 +86,8 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
 
     String help() {
         AlignedColumns list = AlignedColumns.indented();
-        commands.forEach(command -> list.row(command.syntax().path(), command.syntax().summary().split("\n", 2)[0]));
+        commands.forEach(command ->
+                list.row(command.syntax().path(), command.syntax().summary().split("\n", 2)[0]));
         return """
                 %s
 
@@ -102,7 +115,8 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
                 Flags:
                 %s
                 Run 'pharos help %2$s' for the flags of all commands.
-                """.formatted(syntax.summary(), name, (syntax.path() + " [flags] " + syntax.arguments()).strip(), FlagHelp.of(own));
+                """.formatted(
+                syntax.summary(), name, (syntax.path() + " [flags] " + syntax.arguments()).strip(), FlagHelp.of(own));
     }
 
     /** Returns the group and its commands, for a shell. */
@@ -112,14 +126,17 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
         for (Command command : commands) {
             CommandSyntax syntax = command.syntax();
             names.add(new Choice(syntax.path(), syntax.summary().split("\n", 2)[0]));
-            nodes.add(new CompletionNode(List.of("pharos", name, syntax.path()), List.of(),
-                choices(Stream.concat(syntax.flags().stream(), flags.stream()))));
+            nodes.add(new CompletionNode(
+                    List.of("pharos", name, syntax.path()),
+                    List.of(),
+                    choices(Stream.concat(syntax.flags().stream(), flags.stream()))));
         }
         nodes.add(0, new CompletionNode(List.of("pharos", name), names, choices(flags.stream())));
         return nodes;
     }
 
     private static List<Choice> choices(Stream<Flag> some) {
-        return some.map(flag -> new Choice("--" + flag.name(), flag.description())).toList();
+        return some.map(flag -> new Choice("--" + flag.name(), flag.description()))
+                .toList();
     }
 }

@@ -13,7 +13,6 @@ public final class PharosMain {
         // The output itself shows unreadable values; log lines of libraries would only mix with it.
         LogManager.getLogManager().reset();
         Runtime.getRuntime()
-                .halt(new PharosProgram(ProcessContext.ofThisProcess())
-                        .run(RawProcessArguments.arguments(arguments)));
+                .halt(new PharosProgram(ProcessContext.ofThisProcess()).run(RawProcessArguments.arguments(arguments)));
     }
 }

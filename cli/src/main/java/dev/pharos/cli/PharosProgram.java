@@ -1,40 +1,40 @@
 package dev.pharos.cli;
 
-import dev.pharos.cli.completion.CompletionNode.Choice;
-import dev.pharos.kvstore.cluster.EtcdVersions;
-import dev.pharos.cli.runtime.CommandLineProgram;
-import dev.pharos.cli.arguments.UsageException;
-import dev.pharos.cli.runtime.ProcessContext;
-import dev.pharos.cli.runtime.Command;
-import dev.pharos.cli.runtime.ErrorHint;
-import dev.pharos.cli.arguments.CommandSyntax;
-import dev.pharos.cli.completion.ShellCompletion;
-import dev.pharos.cli.completion.CompletionNode;
-import java.util.stream.Stream;
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.arguments.ArgumentParser;
-import dev.pharos.cli.runtime.ExitException;
-import java.util.ArrayList;
-import dev.pharos.cli.text.ByteText;
-import dev.pharos.wire.BuildInfo;
-import java.util.List;
+import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.arguments.ParsedArguments;
+import dev.pharos.cli.arguments.UsageException;
+import dev.pharos.cli.completion.CompletionNode;
+import dev.pharos.cli.completion.CompletionNode.Choice;
+import dev.pharos.cli.completion.ShellCompletion;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.CommandLineProgram;
+import dev.pharos.cli.runtime.ErrorHint;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.wire.BuildInfo;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The command {@code pharos}, from its arguments to its exit code. An instance is used once. */
 public final class PharosProgram extends CommandLineProgram {
     /** All commands. The launcher runs the first three and {@code help} without this program. */
     public static final List<Choice> COMMANDS = List.of(
-        new Choice("server", "Starts a member"),
-        new Choice("agent", "Serves this machine with DNS, a local etcd endpoint and registration"),
-        new Choice("demo", "Shows how services survive the loss of members"),
-        new Choice("cluster", "Runs a cluster on this machine"),
-        new Choice("services", "Shows and manages services"),
-        new Choice("version", "Prints the version"),
-        new Choice("completion", "Prints the completion for a shell"),
-        new Choice("help", "Explains the commands"));
+            new Choice("server", "Starts a member"),
+            new Choice("agent", "Serves this machine with DNS, a local etcd endpoint and registration"),
+            new Choice("demo", "Shows how services survive the loss of members"),
+            new Choice("cluster", "Runs a cluster on this machine"),
+            new Choice("services", "Shows and manages services"),
+            new Choice("version", "Prints the version"),
+            new Choice("completion", "Prints the completion for a shell"),
+            new Choice("help", "Explains the commands"));
 
     private static final String COMPLETION_HELP = """
             Prints the completion of pharos for a shell: bash, zsh, fish or powershell. To use it in bash:
@@ -51,7 +51,8 @@ public final class PharosProgram extends CommandLineProgram {
         String name = arguments.isEmpty() ? "" : arguments.get(0);
         List<String> rest = new ArrayList<>(arguments.subList(Math.min(1, arguments.size()), arguments.size()));
         if (name.equals("version")) {
-            return printPage(BuildInfo.current().line() + "\netcd API Version: " + EtcdVersions.SERVER + "\nJava Version: " + Runtime.version() + "\n");
+            return printPage(BuildInfo.current().line() + "\netcd API Version: " + EtcdVersions.SERVER
+                    + "\nJava Version: " + Runtime.version() + "\n");
         }
         if (name.equals("completion")) {
             return complete(rest);
@@ -82,7 +83,8 @@ public final class PharosProgram extends CommandLineProgram {
             ParsedArguments parsed = ArgumentParser.parse(flags, arguments);
             return parsed.isTrue("help") ? printPage(group.help(syntax)) : run(command.get(), parsed);
         } catch (UsageException error) {
-            return printError(ExitException.badArguments(error.text() + "; run 'pharos help " + group.name() + " " + name + "' for usage"));
+            return printError(ExitException.badArguments(
+                    error.text() + "; run 'pharos help " + group.name() + " " + name + "' for usage"));
         }
     }
 
@@ -95,14 +97,18 @@ public final class PharosProgram extends CommandLineProgram {
             return printPage(COMPLETION_HELP);
         }
         if (arguments.size() != 1 || !ShellCompletion.SHELLS.contains(arguments.get(0))) {
-            return printError(ExitException.badArguments("specify one shell: " + String.join(", ", ShellCompletion.SHELLS)));
+            return printError(
+                    ExitException.badArguments("specify one shell: " + String.join(", ", ShellCompletion.SHELLS)));
         }
-        List<Choice> shells = ShellCompletion.SHELLS.stream().map(shell -> new Choice(shell, shell)).toList();
+        List<Choice> shells = ShellCompletion.SHELLS.stream()
+                .map(shell -> new Choice(shell, shell))
+                .toList();
         List<CompletionNode> nodes = new ArrayList<>(List.of(
-            new CompletionNode(List.of("pharos"), COMMANDS, List.of()),
-            new CompletionNode(List.of("pharos", "help"), COMMANDS, List.of()),
-            new CompletionNode(List.of("pharos", "completion"), shells, List.of())));
-        Stream.of("server", "agent", "demo", "version").forEach(name -> nodes.add(new CompletionNode(List.of("pharos", name), List.of(), List.of())));
+                new CompletionNode(List.of("pharos"), COMMANDS, List.of()),
+                new CompletionNode(List.of("pharos", "help"), COMMANDS, List.of()),
+                new CompletionNode(List.of("pharos", "completion"), shells, List.of())));
+        Stream.of("server", "agent", "demo", "version")
+                .forEach(name -> nodes.add(new CompletionNode(List.of("pharos", name), List.of(), List.of())));
         nodes.addAll(CommandGroup.services().completion());
         nodes.addAll(CommandGroup.cluster().completion());
         List<Choice> help = List.of(new Choice("--help", CommandGroup.HELP.description()));
@@ -116,7 +122,9 @@ public final class PharosProgram extends CommandLineProgram {
         }
         if (failure instanceof CallFailedException call) {
             String hint = ErrorHint.of(call);
-            return printError(ExitException.error(ByteText.ofUnicode(hint.isEmpty() ? String.valueOf(call.getMessage()) : call.description()) + (hint.isEmpty() ? "" : "\n" + hint)));
+            return printError(ExitException.error(
+                    ByteText.ofUnicode(hint.isEmpty() ? String.valueOf(call.getMessage()) : call.description())
+                            + (hint.isEmpty() ? "" : "\n" + hint)));
         }
         String message = ByteText.ofUnicode(String.valueOf(failure.getMessage()));
         if (failure instanceof IllegalArgumentException) {

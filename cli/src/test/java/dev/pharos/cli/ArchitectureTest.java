@@ -1,54 +1,67 @@
 package dev.pharos.cli;
 
-import java.util.stream.Stream;
-
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
     private static final String[] SHARED = {"text", "json", "completion", "output", "arguments", "runtime"};
 
-private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.cli")
- .allow("text")
- .allow("completion")
- .allow("json", "text")
- .allow("output", "text", "json")
- .allow("arguments", "text")
- .allow("runtime", "text", "json", "output", "arguments")
- .allow("etcdutl.console", SHARED)
- .allow("etcdutl.output", SHARED)
- .allow("etcdutl.datadir", sharedAnd("etcdutl.console", "etcdutl.output"))
- .allow("etcdutl.command", sharedAnd("etcdutl.console", "etcdutl.output", "etcdutl.datadir"))
- .allow("etcdutl", sharedAnd("etcdutl.console", "etcdutl.command"))
- .allow("etcdutl.training", sharedAnd("etcdutl.console", "etcdutl"))
- .allow("etcdctl.info", SHARED)
- .allow("etcdctl.key", SHARED)
- .allow("etcdctl.lease", SHARED)
- .allow("etcdctl.member", SHARED)
- .allow("etcdctl.endpoint", SHARED)
- .allow("etcdctl.watch", sharedAnd("etcdctl.key"))
- .allow("etcdctl.mirror", sharedAnd("etcdctl.key"))
- .allow("etcdctl.auth", sharedAnd("etcdctl.key"))
- .allow("etcdctl.check", sharedAnd("etcdctl.key"))
- .allow("etcdctl.lock", sharedAnd("etcdctl.key"))
- .allow("v2.client", "text")
- .allow("v2.migration", sharedAnd("etcdctl.key", "v2.client"))
- .allow("v2", sharedAnd("etcdutl.console", "etcdutl.datadir", "v2.client"))
- .allow("etcdctl", sharedAnd("etcdctl.info", "etcdctl.key", "etcdctl.lease", "etcdctl.member", "etcdctl.endpoint", "etcdctl.watch", "etcdctl.mirror", "etcdctl.auth", "etcdctl.check", "etcdctl.lock", "v2", "v2.migration"))
- .allow("services.registry")
- .allow("services.output", "output", "services.registry")
- .allow("services", sharedAnd("services.registry", "services.output"))
- .allow("services.register", sharedAnd("services.output", "services"))
- .allow("cluster", sharedAnd("etcdutl.console", "etcdutl.datadir"))
- .allow(PackageMap.ENTRANCE, sharedAnd("services", "services.register", "cluster"))
- .allow("training", "runtime", "etcdctl", PackageMap.ENTRANCE);
+    private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.cli")
+            .allow("text")
+            .allow("completion")
+            .allow("json", "text")
+            .allow("output", "text", "json")
+            .allow("arguments", "text")
+            .allow("runtime", "text", "json", "output", "arguments")
+            .allow("etcdutl.console", SHARED)
+            .allow("etcdutl.output", SHARED)
+            .allow("etcdutl.datadir", sharedAnd("etcdutl.console", "etcdutl.output"))
+            .allow("etcdutl.command", sharedAnd("etcdutl.console", "etcdutl.output", "etcdutl.datadir"))
+            .allow("etcdutl", sharedAnd("etcdutl.console", "etcdutl.command"))
+            .allow("etcdutl.training", sharedAnd("etcdutl.console", "etcdutl"))
+            .allow("etcdctl.info", SHARED)
+            .allow("etcdctl.key", SHARED)
+            .allow("etcdctl.lease", SHARED)
+            .allow("etcdctl.member", SHARED)
+            .allow("etcdctl.endpoint", SHARED)
+            .allow("etcdctl.watch", sharedAnd("etcdctl.key"))
+            .allow("etcdctl.mirror", sharedAnd("etcdctl.key"))
+            .allow("etcdctl.auth", sharedAnd("etcdctl.key"))
+            .allow("etcdctl.check", sharedAnd("etcdctl.key"))
+            .allow("etcdctl.lock", sharedAnd("etcdctl.key"))
+            .allow("v2.client", "text")
+            .allow("v2.migration", sharedAnd("etcdctl.key", "v2.client"))
+            .allow("v2", sharedAnd("etcdutl.console", "etcdutl.datadir", "v2.client"))
+            .allow(
+                    "etcdctl",
+                    sharedAnd(
+                            "etcdctl.info",
+                            "etcdctl.key",
+                            "etcdctl.lease",
+                            "etcdctl.member",
+                            "etcdctl.endpoint",
+                            "etcdctl.watch",
+                            "etcdctl.mirror",
+                            "etcdctl.auth",
+                            "etcdctl.check",
+                            "etcdctl.lock",
+                            "v2",
+                            "v2.migration"))
+            .allow("services.registry")
+            .allow("services.output", "output", "services.registry")
+            .allow("services", sharedAnd("services.registry", "services.output"))
+            .allow("services.register", sharedAnd("services.output", "services"))
+            .allow("cluster", sharedAnd("etcdutl.console", "etcdutl.datadir"))
+            .allow(PackageMap.ENTRANCE, sharedAnd("services", "services.register", "cluster"))
+            .allow("training", "runtime", "etcdctl", PackageMap.ENTRANCE);
 
-private static String[] sharedAnd(String... packages) {
-  return Stream.concat(Stream.of(SHARED), Stream.of(packages)).toArray(String[]::new);
-}
+    private static String[] sharedAnd(String... packages) {
+        return Stream.concat(Stream.of(SHARED), Stream.of(packages)).toArray(String[]::new);
+    }
 
-@Test
+    @Test
     void the_tools_follow_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).fairShares().check();
     }

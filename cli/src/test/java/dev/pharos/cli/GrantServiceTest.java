@@ -1,31 +1,32 @@
 package dev.pharos.cli;
 
-import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.discovery.registration.Registration;
-import dev.pharos.cli.golden.ProgramResult;
-import dev.pharos.discovery.DiscoveryClient;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import dev.pharos.client.rpc.AuthRpc;
-import java.nio.file.Files;
-import dev.pharos.client.Client;
-import java.util.List;
-import java.nio.file.Path;
-import dev.pharos.discovery.registration.RegistrationRequest;
-import org.junit.jupiter.api.Timeout;
-import dev.pharos.client.channel.Credentials;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import java.time.Duration;
-import java.nio.file.attribute.PosixFilePermissions;
-import com.google.gson.JsonParser;
-import java.util.Map;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.pharos.discovery.DiscoveryOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonParser;
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.client.Client;
+import dev.pharos.client.channel.Credentials;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class GrantServiceTest {
@@ -41,8 +42,20 @@ final class GrantServiceTest {
         cluster = LocalCluster.start(folder.resolve("data"));
         try (Client client = Client.connect(cluster.endpoint())) {
             AuthRpc auth = client.rpc().auth();
-            auth.addUser(AuthUserAddRequest.newBuilder().setName("root").setPassword("pw").build(), TIMEOUT).get();
-            auth.grantRole(AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build(), TIMEOUT).get();
+            auth.addUser(
+                            AuthUserAddRequest.newBuilder()
+                                    .setName("root")
+                                    .setPassword("pw")
+                                    .build(),
+                            TIMEOUT)
+                    .get();
+            auth.grantRole(
+                            AuthUserGrantRoleRequest.newBuilder()
+                                    .setUser("root")
+                                    .setRole("root")
+                                    .build(),
+                            TIMEOUT)
+                    .get();
             auth.enable(AuthEnableRequest.getDefaultInstance(), TIMEOUT).get();
         }
     }
@@ -54,35 +67,52 @@ final class GrantServiceTest {
 
     /** The token in the environment must not count. */
     private static ProgramResult grant(String words) throws InterruptedException {
-        return ServicesCommandsTest.pharos(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(), "ETCDCTL_AUTH_JWT_TOKEN", "stale"),
-           ("services grant --user root:pw " + words).split(" "));
+        return ServicesCommandsTest.pharos(
+                Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(), "ETCDCTL_AUTH_JWT_TOKEN", "stale"),
+                ("services grant --user root:pw " + words).split(" "));
     }
 
     private static Client connect(Credentials credentials) {
-        return Client.builder().endpoints(List.of(cluster.endpoint())).credentials(credentials).connectTimeout(TIMEOUT).build();
+        return Client.builder()
+                .endpoints(List.of(cluster.endpoint()))
+                .credentials(credentials)
+                .connectTimeout(TIMEOUT)
+                .build();
     }
 
     @Test
     void a_service_can_register_and_call_but_nothing_else() throws Exception {
         Path file = folder.resolve("orders-password");
-        assertThat(grant("orders --new-password-file " + file).out()).doesNotContain(Files.readString(file).strip());
+        assertThat(grant("orders --new-password-file " + file).out())
+                .doesNotContain(Files.readString(file).strip());
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        String password = JsonParser.parseString(grant("shop -o json --calls stock orders --keys locks/shop/").out()).getAsJsonObject().get("password").getAsString();
+        String password = JsonParser.parseString(grant("shop -o json --calls stock orders --keys locks/shop/")
+                        .out())
+                .getAsJsonObject()
+                .get("password")
+                .getAsString();
 
         try (Client orders = connect(new Credentials.PasswordFile("orders", file));
-             Client shop = connect(new Credentials.UserPassword("shop", password));
-             DiscoveryClient provider = DiscoveryClient.of(orders, DiscoveryOptions.defaults());
-             DiscoveryClient caller = DiscoveryClient.of(shop, DiscoveryOptions.defaults());
-             Registration registration = provider.register(RegistrationRequest.of("orders").withHost("10.0.0.7").port("http", 80))) {
+                Client shop = connect(new Credentials.UserPassword("shop", password));
+                DiscoveryClient provider = DiscoveryClient.of(orders, DiscoveryOptions.defaults());
+                DiscoveryClient caller = DiscoveryClient.of(shop, DiscoveryOptions.defaults());
+                Registration registration = provider.register(
+                        RegistrationRequest.of("orders").withHost("10.0.0.7").port("http", 80))) {
             registration.awaitRegistered(TIMEOUT);
             assertThat(caller.service("orders").awaitPick(TIMEOUT).toString()).contains("10.0.0.7");
             shop.kv().put("locks/shop/a", "");
             shop.kv().put("discovery.followers/orders/a", "");
 
-            for (String key : List.of("discovery/orders/instances/a", "discovery/shop/settings", "discovery/shop2/instances/a", "discovery.followers/shop/a", "locks/a")) {
+            for (String key : List.of(
+                    "discovery/orders/instances/a",
+                    "discovery/shop/settings",
+                    "discovery/shop2/instances/a",
+                    "discovery.followers/shop/a",
+                    "locks/a")) {
                 assertThatThrownBy(() -> shop.kv().put(key, "")).hasMessageContaining("permission denied");
             }
-            assertThatThrownBy(() -> orders.kv().get("discovery/shop/instances/a")).hasMessageContaining("permission denied");
+            assertThatThrownBy(() -> orders.kv().get("discovery/shop/instances/a"))
+                    .hasMessageContaining("permission denied");
         }
     }
 
@@ -92,7 +122,9 @@ final class GrantServiceTest {
 
         ProgramResult again = grant("chain");
 
-        assertThat(again.out()).contains("readwrite  discovery.followers/chain/").doesNotContain("password");
+        assertThat(again.out())
+                .contains("readwrite  discovery.followers/chain/")
+                .doesNotContain("password");
         assertThat(again.err()).contains("keeps its password");
     }
 

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -55,15 +54,8 @@ final class RegisterProcessTest {
     }
 
     private static Process startWithEndpoint(String endpoint, String... words) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                TestJvm.JAVA,
-                TestJvm.OPTIONS,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                PharosMain.class.getName(), "services",
-                "--endpoints",
-                endpoint));
+        List<String> command = TestJvm.command(PharosMain.class.getName());
+        command.addAll(List.of("services", "--endpoints", endpoint));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_"));

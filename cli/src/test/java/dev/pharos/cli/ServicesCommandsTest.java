@@ -1,17 +1,15 @@
 package dev.pharos.cli;
 
-import java.util.stream.Stream;
-import dev.pharos.cli.runtime.Command;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
-import dev.pharos.cli.golden.ProgramResult;
-import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.server.embedded.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,16 +50,16 @@ final class ServicesCommandsTest {
     }
 
     private static ProgramResult run(String... words) throws InterruptedException {
-  return pharos(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint()), Stream.concat(Stream.of("services"), Stream.of(words)).toArray(String[]::new));
-}
+        return pharos(
+                Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint()),
+                Stream.concat(Stream.of("services"), Stream.of(words)).toArray(String[]::new));
+    }
 
-static ProgramResult pharos(Map<String, String> environment, String... words) throws InterruptedException {
+    static ProgramResult pharos(Map<String, String> environment, String... words) throws InterruptedException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        ProcessContext processContext = new ProcessContext(
-                new ByteArrayInputStream(new byte[0]),
-                out,
-                err, environment, Set.of());
+        ProcessContext processContext =
+                new ProcessContext(new ByteArrayInputStream(new byte[0]), out, err, environment, Set.of());
         int status = new PharosProgram(processContext).run(new ArrayList<>(List.of(words)));
         return new ProgramResult(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
@@ -209,17 +208,25 @@ static ProgramResult pharos(Map<String, String> environment, String... words) th
     void every_command_has_a_help_page() throws InterruptedException {
         assertThat(runSuccessfully()).isEqualTo(runSuccessfully("--help")).contains("--endpoints", "--output", "drain");
         for (Command command : CommandGroup.services().commands()) {
-String name = command.syntax().path();
+            String name = command.syntax().path();
             assertThat(runSuccessfully("help", name))
                     .isEqualTo(runSuccessfully(name, "--help"))
                     .contains("pharos services " + name + " ");
         }
-        assertThat(pharos(Map.of(), "completion", "bash").out()).contains("-F _pharos pharos", "'pharos services drain'", "'pharos cluster start'", "--secure");
-assertThat(pharos(Map.of(), "version").out()).containsPattern("^Pharos Version: [0-9]+\\.[0-9]+");
-}
+        assertThat(pharos(Map.of(), "completion", "bash").out())
+                .contains("-F _pharos pharos", "'pharos services drain'", "'pharos cluster start'", "--secure");
+        assertThat(pharos(Map.of(), "version").out()).containsPattern("^Pharos Version: [0-9]+\\.[0-9]+");
+    }
 
-@Test
-void a_flag_beats_its_variable() throws InterruptedException {
-assertThat(pharos(Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:1"), "services", "list", "--endpoints", cluster.endpoint()).out()).contains("orders");
-}
+    @Test
+    void a_flag_beats_its_variable() throws InterruptedException {
+        assertThat(pharos(
+                                Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:1"),
+                                "services",
+                                "list",
+                                "--endpoints",
+                                cluster.endpoint())
+                        .out())
+                .contains("orders");
+    }
 }

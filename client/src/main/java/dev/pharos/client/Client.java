@@ -17,7 +17,6 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +68,7 @@ public final class Client implements AutoCloseable {
      */
     public static Client fromEnvironment() {
         return ConnectionFlags.of(Map.of(), System.getenv()).builder().build();
-}
+    }
 
     public static ClientBuilder builder() {
         return new ClientBuilder();

@@ -13,14 +13,12 @@ import dev.pharos.client.kv.Namespace;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.value.Bytes;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
  * Builds a {@link Client}. Each method throws an {@link IllegalArgumentException} for an invalid value. Not
@@ -71,19 +69,19 @@ public final class ClientBuilder {
     }
 
     /**
- * Reads the endpoints, the TLS files, the credentials and the timeouts from the variables of {@code etcdctl}, as far as they are set; see {@link ConnectionFlags}.
- *
- * @param environment usually {@code System.getenv()}
- */
-public ClientBuilder environment(Map<String, String> environment) {
-    ConnectionFlags flags = ConnectionFlags.of(Map.of(), environment);
-    if (flags.value("endpoints").or(() -> flags.value("discovery-srv")).isPresent()) {
-        endpoints(flags.members().stream().map(ConnectionFlags.Member::url).toList());
+     * Reads the endpoints, the TLS files, the credentials and the timeouts from the variables of {@code etcdctl}, as far as they are set; see {@link ConnectionFlags}.
+     *
+     * @param environment usually {@code System.getenv()}
+     */
+    public ClientBuilder environment(Map<String, String> environment) {
+        ConnectionFlags flags = ConnectionFlags.of(Map.of(), environment);
+        if (flags.value("endpoints").or(() -> flags.value("discovery-srv")).isPresent()) {
+            endpoints(flags.members().stream().map(ConnectionFlags.Member::url).toList());
+        }
+        return flags.configure(this);
     }
-    return flags.configure(this);
-}
 
-/**
+    /**
      * Sets the timeout of one connection attempt and of a login. The default is 2 seconds. Calls have their own
      * timeout.
      */

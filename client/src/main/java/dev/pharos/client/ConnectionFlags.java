@@ -1,21 +1,21 @@
 package dev.pharos.client;
 
-import java.util.function.Predicate;
-import java.util.Set;
+import dev.pharos.client.channel.Credentials;
 import dev.pharos.client.channel.TlsOptions;
-import java.util.Locale;
-import java.time.Duration;
 import dev.pharos.wire.dns.SrvRecord;
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import dev.pharos.wire.dns.SrvResolver;
 import dev.pharos.wire.text.GoDuration;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import dev.pharos.client.channel.Credentials;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The flags with which all programs of Pharos connect to a cluster, and which your own program can offer, too. Each has
@@ -34,26 +34,38 @@ public final class ConnectionFlags {
 
     /** The flags that say where the members are. */
     public static final List<Definition> LOCATION = List.of(
-        new Definition("endpoints", "URLS", "members of the cluster, separated by commas; by default 127.0.0.1:2379"),
-        new Definition("discovery-srv", "DOMAIN", "find the members in SRV records instead"),
-        new Definition("discovery-srv-name", "NAME", "suffix of the service in those records"),
-        new Definition("insecure-discovery", "", "also use records of members without TLS"));
+            new Definition(
+                    "endpoints", "URLS", "members of the cluster, separated by commas; by default 127.0.0.1:2379"),
+            new Definition("discovery-srv", "DOMAIN", "find the members in SRV records instead"),
+            new Definition("discovery-srv-name", "NAME", "suffix of the service in those records"),
+            new Definition("insecure-discovery", "", "also use records of members without TLS"));
 
     /** All flags, in the order of help pages. */
-    public static final List<Definition> ALL = Stream.concat(LOCATION.stream(), Stream.of(
-        new Definition("cacert", "FILE", "CA certificates of the members, as PEM"),
-        new Definition("cert", "FILE", "certificate of this program"),
-        new Definition("key", "FILE", "key of that certificate"),
-        new Definition("insecure-skip-tls-verify", "", "don't check the members' certificates"),
-        new Definition("user", "NAME[:PASSWORD]", "user that logs in"),
-        new Definition("password-file", "FILE", "file with its password, read at each login"),
-        new Definition("password", "PASSWORD", "its password, which other users of this machine can see"),
-        new Definition("token-file", "FILE", "file with an auth token instead of a user, read again when it is rejected"),
-        new Definition("auth-jwt-token", "TOKEN", "an auth token instead of a user"),
-        new Definition("dial-timeout", "TIME", "timeout of a connection attempt or a login; by default 2s"),
-        new Definition("command-timeout", "TIME", "timeout of a call; by default 5s"))).toList();
+    public static final List<Definition> ALL = Stream.concat(
+                    LOCATION.stream(),
+                    Stream.of(
+                            new Definition("cacert", "FILE", "CA certificates of the members, as PEM"),
+                            new Definition("cert", "FILE", "certificate of this program"),
+                            new Definition("key", "FILE", "key of that certificate"),
+                            new Definition("insecure-skip-tls-verify", "", "don't check the members' certificates"),
+                            new Definition("user", "NAME[:PASSWORD]", "user that logs in"),
+                            new Definition("password-file", "FILE", "file with its password, read at each login"),
+                            new Definition(
+                                    "password", "PASSWORD", "its password, which other users of this machine can see"),
+                            new Definition(
+                                    "token-file",
+                                    "FILE",
+                                    "file with an auth token instead of a user, read again when it is rejected"),
+                            new Definition("auth-jwt-token", "TOKEN", "an auth token instead of a user"),
+                            new Definition(
+                                    "dial-timeout",
+                                    "TIME",
+                                    "timeout of a connection attempt or a login; by default 2s"),
+                            new Definition("command-timeout", "TIME", "timeout of a call; by default 5s")))
+            .toList();
 
-    private static final Set<String> CREDENTIALS = Set.of("user", "password", "password-file", "token-file", "auth-jwt-token");
+    private static final Set<String> CREDENTIALS =
+            Set.of("user", "password", "password-file", "token-file", "auth-jwt-token");
 
     private final Map<String, String> values;
 
@@ -74,10 +86,11 @@ public final class ConnectionFlags {
             String fallback = contradicts(flag.name(), flags) ? "" : environment.getOrDefault(variable, "");
             values.put(flag.name(), flags.getOrDefault(flag.name(), fallback));
         }
-        if (!flags.containsKey("user") && !flags.getOrDefault("password-file", "").isEmpty()) {
-    values.computeIfPresent("user", (name, user) -> user.replaceFirst("(?s):.*", ""));
-}
-return new ConnectionFlags(values);
+        if (!flags.containsKey("user")
+                && !flags.getOrDefault("password-file", "").isEmpty()) {
+            values.computeIfPresent("user", (name, user) -> user.replaceFirst("(?s):.*", ""));
+        }
+        return new ConnectionFlags(values);
     }
 
     /** Returns whether the variable of a flag must be ignored because of other flags that were given. */
@@ -87,7 +100,8 @@ return new ConnectionFlags(values);
             case "discovery-srv" -> isGiven.test("endpoints");
             case "insecure-skip-tls-verify" -> isGiven.test("cacert");
             case "auth-jwt-token", "token-file" -> CREDENTIALS.stream().anyMatch(isGiven);
-            case "password" -> isGiven.test("password-file") || flags.getOrDefault("user", "").contains(":");
+            case "password" ->
+                isGiven.test("password-file") || flags.getOrDefault("user", "").contains(":");
             default -> false;
         };
     }
@@ -109,7 +123,9 @@ return new ConnectionFlags(values);
     }
 
     private boolean isTrue(String name) {
-        return value(name).filter(value -> value.matches("1|[tT]|true|True|TRUE")).isPresent();
+        return value(name)
+                .filter(value -> value.matches("1|[tT]|true|True|TRUE"))
+                .isPresent();
     }
 
     /**
@@ -118,7 +134,8 @@ return new ConnectionFlags(values);
      * @throws IllegalArgumentException if a flag is invalid, or if DNS has no members
      */
     public ClientBuilder builder() {
-        return configure(Client.builder().endpoints(members().stream().map(Member::url).toList()));
+        return configure(
+                Client.builder().endpoints(members().stream().map(Member::url).toList()));
     }
 
     /** Sets all but the endpoints. */
@@ -135,7 +152,8 @@ return new ConnectionFlags(values);
         try {
             return value(name).map(GoDuration::parse).filter(time -> !time.isNegative() && !time.isZero());
         } catch (IllegalArgumentException malformed) {
-            throw new IllegalArgumentException("--" + name + " " + values.get(name) + " is not a time such as 500ms or 30s", malformed);
+            throw new IllegalArgumentException(
+                    "--" + name + " " + values.get(name) + " is not a time such as 500ms or 30s", malformed);
         }
     }
 
@@ -148,8 +166,12 @@ return new ConnectionFlags(values);
      * @throws IllegalArgumentException if DNS has none
      */
     public List<Member> members() {
-        return value("discovery-srv").map(this::lookUp).orElseGet(() ->
-            Stream.of(value("endpoints").orElse("127.0.0.1:2379").split(",", -1)).map(url -> new Member(url.strip(), 0, 0)).toList());
+        return value("discovery-srv")
+                .map(this::lookUp)
+                .orElseGet(() -> Stream.of(
+                                value("endpoints").orElse("127.0.0.1:2379").split(",", -1))
+                        .map(url -> new Member(url.strip(), 0, 0))
+                        .toList());
     }
 
     private List<Member> lookUp(String domain) {
@@ -176,29 +198,37 @@ return new ConnectionFlags(values);
 
     /** Returns the TLS options; empty if no flag asks for TLS. */
     public Optional<TlsOptions> tls() {
-        TlsOptions tls = new TlsOptions(file("cacert"), file("cert"), file("key"),
-            isTrue("insecure-skip-tls-verify") ? TlsOptions.Verification.SKIPPED : TlsOptions.Verification.CHECKED, Optional.empty());
+        TlsOptions tls = new TlsOptions(
+                file("cacert"),
+                file("cert"),
+                file("key"),
+                isTrue("insecure-skip-tls-verify") ? TlsOptions.Verification.SKIPPED : TlsOptions.Verification.CHECKED,
+                Optional.empty());
         return Optional.of(tls).filter(given -> !given.equals(TlsOptions.defaults()));
     }
 
     /** Returns whether a user is to log in, but nothing names its password. A program can then ask for it. */
     public boolean lacksPassword() {
         return value("user").filter(user -> !user.contains(":")).isPresent()
-            && CREDENTIALS.stream().allMatch(name -> name.equals("user") || value(name).isEmpty());
+                && CREDENTIALS.stream()
+                        .allMatch(name -> name.equals("user") || value(name).isEmpty());
     }
 
     private Optional<Credentials> credentials() {
-        return value("auth-jwt-token").<Credentials>map(Credentials.Token::new)
-            .or(() -> file("token-file").map(Credentials.TokenFile::new))
-            .or(() -> value("user").map(this::login));
+        return value("auth-jwt-token")
+                .<Credentials>map(Credentials.Token::new)
+                .or(() -> file("token-file").map(Credentials.TokenFile::new))
+                .or(() -> value("user").map(this::login));
     }
 
     private Credentials login(String user) {
         int colon = user.indexOf(':');
         String name = colon < 0 ? user : user.substring(0, colon);
-        Optional<String> password = value("password").or(() -> Optional.of(user.substring(colon + 1)).filter(own -> colon >= 0));
+        Optional<String> password = value("password")
+                .or(() -> Optional.of(user.substring(colon + 1)).filter(own -> colon >= 0));
         return password.<Credentials>map(secret -> new Credentials.UserPassword(name, secret))
-            .or(() -> file("password-file").map(file -> new Credentials.PasswordFile(name, file)))
-            .orElseThrow(() -> new IllegalArgumentException("the user " + user + " has no password: write NAME:PASSWORD, or set --password-file or ETCDCTL_PASSWORD_FILE"));
+                .or(() -> file("password-file").map(file -> new Credentials.PasswordFile(name, file)))
+                .orElseThrow(() -> new IllegalArgumentException("the user " + user
+                        + " has no password: write NAME:PASSWORD, or set --password-file or ETCDCTL_PASSWORD_FILE"));
     }
 }

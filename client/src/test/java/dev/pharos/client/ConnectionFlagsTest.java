@@ -1,15 +1,26 @@
 package dev.pharos.client;
 
-import dev.pharos.client.channel.TlsOptions;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.client.channel.TlsOptions;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
 final class ConnectionFlagsTest {
     private static final Map<String, String> VARIABLES = Map.of(
-        "ETCDCTL_ENDPOINTS", "a:1, b:1", "ETCDCTL_AUTH_JWT_TOKEN", "token", "ETCDCTL_TOKEN_FILE", "/token",
-        "ETCDCTL_USER", "bob:old", "ETCDCTL_PASSWORD", "secret", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "true");
+            "ETCDCTL_ENDPOINTS",
+            "a:1, b:1",
+            "ETCDCTL_AUTH_JWT_TOKEN",
+            "token",
+            "ETCDCTL_TOKEN_FILE",
+            "/token",
+            "ETCDCTL_USER",
+            "bob:old",
+            "ETCDCTL_PASSWORD",
+            "secret",
+            "ETCDCTL_INSECURE_SKIP_TLS_VERIFY",
+            "true");
 
     private static ConnectionFlags with(String flag, String value) {
         return ConnectionFlags.of(Map.of(flag, value), VARIABLES);
@@ -30,8 +41,10 @@ final class ConnectionFlagsTest {
         assertThat(with("password-file", "/new").value("user")).contains("bob");
         assertThat(with("token-file", "/new").value("auth-jwt-token")).isEmpty();
         assertThat(with("cacert", "/ca").tls().orElseThrow().verification()).isEqualTo(TlsOptions.Verification.CHECKED);
-        assertThat(ConnectionFlags.of(Map.of("endpoints", "c:1"), Map.of("ETCDCTL_DISCOVERY_SRV", "invalid")).members())
-           .extracting(ConnectionFlags.Member::url).containsExactly("c:1");
+        assertThat(ConnectionFlags.of(Map.of("endpoints", "c:1"), Map.of("ETCDCTL_DISCOVERY_SRV", "invalid"))
+                        .members())
+                .extracting(ConnectionFlags.Member::url)
+                .containsExactly("c:1");
     }
 
     @Test

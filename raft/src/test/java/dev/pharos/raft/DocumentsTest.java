@@ -67,8 +67,11 @@ final class DocumentsTest {
         Set<Path> documents = new TreeSet<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("CHANGELOG.md")));
         documents.addAll(markdownBelow(ROOT.resolve("docs"), Integer.MAX_VALUE));
         documents.addAll(markdownBelow(ROOT.resolve(".github"), 1));
-        markdownBelow(ROOT, 3).stream().filter(file -> file.endsWith("README.md") && !ROOT.relativize(file).startsWith("target")).forEach(documents::add);
-return List.copyOf(documents);
+        markdownBelow(ROOT, 3).stream()
+                .filter(file ->
+                        file.endsWith("README.md") && !ROOT.relativize(file).startsWith("target"))
+                .forEach(documents::add);
+        return List.copyOf(documents);
     }
 
     private static List<Path> markdownBelow(Path folder, int depth) throws IOException {

@@ -1,7 +1,4 @@
 package dev.pharos.server;
-import java.time.Duration;
-import java.util.Locale;
-import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.server.config.ConfigReader;
@@ -13,15 +10,18 @@ import dev.pharos.server.config.ConfigResult.ShowVersion;
 import dev.pharos.server.logging.JulBridge;
 import dev.pharos.server.logging.LogOptions;
 import dev.pharos.server.logging.ServerLog;
+import dev.pharos.wire.BuildInfo;
 import java.io.PrintStream;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** The server program {@code pharos}: reads its configuration, then runs a member until a signal stops it. */
 public final class ServerMain {
     private static final String NAME_CACHE_SECONDS = "2";
-private static final String STANDARD_ERROR = "2";
+    private static final String STANDARD_ERROR = "2";
 
     private ServerMain() {}
 
@@ -57,14 +57,17 @@ private static final String STANDARD_ERROR = "2";
         public Void options(Options result) {
             ServerLog log = ServerLog.open(result.options().diagnostics().log());
             JulBridge.install(log);
-log.info("starting Pharos").with("pharos-version", BuildInfo.current().version()).with("git-sha", BuildInfo.current().commit()).write();
+            log.info("starting Pharos")
+                    .with("pharos-version", BuildInfo.current().version())
+                    .with("git-sha", BuildInfo.current().commit())
+                    .write();
             result.notices().forEach(logEntry -> log.write(logEntry.level(), logEntry.message(), logEntry.fields()));
             new ServerProcess(result.options(), environment, log).run(() -> {
-  if (System.getProperty("pharos.terminals", "").contains(STANDARD_ERROR)) {
-     boolean unused = log.flush(Duration.ofSeconds(1));
-     console.err().print(StartupLog.forTerminal(result.options()));
-  }
-});
+                if (System.getProperty("pharos.terminals", "").contains(STANDARD_ERROR)) {
+                    boolean unused = log.flush(Duration.ofSeconds(1));
+                    console.err().print(StartupLog.forTerminal(result.options()));
+                }
+            });
             return null;
         }
 
@@ -79,13 +82,15 @@ log.info("starting Pharos").with("pharos-version", BuildInfo.current().version()
         @Override
         public Void version(ShowVersion version) {
             BuildInfo build = BuildInfo.current();
-String machine = System.getProperty("os.arch", "").replace("aarch64", "arm64");
-console.out().println("etcd Version: " + EtcdVersions.SERVER);
-console.out().println("Git SHA: " + (build.commit().isEmpty() ? "Not provided" : build.commit()));
-console.out().println("Go Version: none (Java " + Runtime.version().feature() + ")");
-console.out().println("Go OS/Arch: " + System.getProperty("os.name", "").toLowerCase(Locale.ROOT) + "/" + machine);
-console.out().println(build.line());
-console.exit(0);
+            String machine = System.getProperty("os.arch", "").replace("aarch64", "arm64");
+            console.out().println("etcd Version: " + EtcdVersions.SERVER);
+            console.out().println("Git SHA: " + (build.commit().isEmpty() ? "Not provided" : build.commit()));
+            console.out().println("Go Version: none (Java " + Runtime.version().feature() + ")");
+            console.out()
+                    .println("Go OS/Arch: " + System.getProperty("os.name", "").toLowerCase(Locale.ROOT) + "/"
+                            + machine);
+            console.out().println(build.line());
+            console.exit(0);
             return null;
         }
 

@@ -42,7 +42,7 @@ final class ServerProcess {
                     KvServer.start(options, log, this::onFailure, WarmUp.start(WarmUpEndpoint::open, MAX_WARM_UP));
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(server, notifier), "shutdown"));
             notifier.ready();
-onReady.run();
+            onReady.run();
             new CountDownLatch(1).await();
         } catch (InterruptedException | RuntimeException | Error failure) {
             String reason = String.valueOf(failure.getMessage());

@@ -1,5 +1,4 @@
 package dev.pharos.server;
-import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
@@ -9,6 +8,7 @@ import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.StorageOptions.Durability;
 import dev.pharos.server.logging.ServerLog;
+import dev.pharos.wire.BuildInfo;
 import java.util.List;
 
 /** Writes the first lines of the log: the effective options and the state of the data directory. */
@@ -58,23 +58,28 @@ final class StartupLog {
     }
 
     /** Returns the plain lines with which a start ends on a terminal. */
-static String forTerminal(ServerOptions options) {
-    List<ServerUrl> urls = options.member().urls().listenClient();
-    String url = reachable(urls.get(0));
-    String console = options.member().urls().listenClientHttp().stream().findFirst().map(StartupLog::reachable).orElse(url);
-    boolean isDefault = url.matches("http://(localhost|127\\.0\\.0\\.1):2379");
-    return "\nPharos " + BuildInfo.current() + " is ready. Ctrl-C stops it.\n"
-       + "  clients  " + String.join(", ", texts(urls)) + "\n"
-       + (options.service().http().console() && console.startsWith("http") ? "  console  " + console + "/ui/\n" : "")
-       + "  try      etcdctl" + (isDefault ? "" : " --endpoints " + url) + " put greeting hello\n"
-       + "           pharos help\n\n";
-}
+    static String forTerminal(ServerOptions options) {
+        List<ServerUrl> urls = options.member().urls().listenClient();
+        String url = reachable(urls.get(0));
+        String console = options.member().urls().listenClientHttp().stream()
+                .findFirst()
+                .map(StartupLog::reachable)
+                .orElse(url);
+        boolean isDefault = url.matches("http://(localhost|127\\.0\\.0\\.1):2379");
+        return "\nPharos " + BuildInfo.current() + " is ready. Ctrl-C stops it.\n"
+                + "  clients  " + String.join(", ", texts(urls)) + "\n"
+                + (options.service().http().console() && console.startsWith("http")
+                        ? "  console  " + console + "/ui/\n"
+                        : "")
+                + "  try      etcdctl" + (isDefault ? "" : " --endpoints " + url) + " put greeting hello\n"
+                + "           pharos help\n\n";
+    }
 
-private static String reachable(ServerUrl listening) {
-    return listening.toString().replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:");
-}
+    private static String reachable(ServerUrl listening) {
+        return listening.toString().replace("//0.0.0.0:", "//localhost:").replace("//[::]:", "//localhost:");
+    }
 
-private static List<String> texts(List<ServerUrl> urls) {
+    private static List<String> texts(List<ServerUrl> urls) {
         return urls.stream().map(ServerUrl::toString).toList();
     }
 }

@@ -20,7 +20,7 @@ class WireArchitectureTest {
             .allow("proto.v3lockpb", "proto.etcdserverpb")
             .allow("proto.v3electionpb", "proto.etcdserverpb", "proto.mvccpb")
             .allow(PackageMap.ENTRANCE)
-.allow("text")
+            .allow("text")
             .allow("retry")
             .allow("value")
             .allow("error")

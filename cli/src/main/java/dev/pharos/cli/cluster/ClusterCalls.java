@@ -1,39 +1,40 @@
 package dev.pharos.cli.cluster;
 
 import static dev.pharos.cli.runtime.RunningCommand.getResponse;
-import dev.pharos.wire.proto.etcdserverpb.Member;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordRequest;
-import java.time.Duration;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.pharos.client.RpcClient;
-import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
-import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
-import java.util.Map;
-import dev.pharos.wire.error.EtcdError;
-import java.util.HashMap;
-import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
-import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.concurrent.TimeUnit;
+
+import dev.pharos.cli.runtime.NewPassword;
+import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
-import java.util.ArrayList;
-import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
+import dev.pharos.client.RpcClient;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthStatusRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthStatusResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
+import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.net.Socket;
-import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
-import java.util.concurrent.CompletableFuture;
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.cli.runtime.NewPassword;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
-import dev.pharos.client.Client;
-import dev.pharos.client.rpc.AuthRpc;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The calls of one command to the members of a {@link ClusterFolder}, as the user root. Not thread-safe. */
 final class ClusterCalls implements AutoCloseable {
@@ -72,8 +73,15 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     private RpcClient rpc(String endpoint, String user) {
-        return clients.computeIfAbsent(List.of(endpoint, user), absent -> ConnectionFlags.of(folder.clientFlags(), Map.of())
-             .with("endpoints", endpoint).with("user", user).builder().connectTimeout(timeout).build()).rpc();
+        return clients.computeIfAbsent(
+                        List.of(endpoint, user),
+                        absent -> ConnectionFlags.of(folder.clientFlags(), Map.of())
+                                .with("endpoints", endpoint)
+                                .with("user", user)
+                                .builder()
+                                .connectTimeout(timeout)
+                                .build())
+                .rpc();
     }
 
     private RpcClient rpc(String endpoint) {
@@ -102,7 +110,8 @@ final class ClusterCalls implements AutoCloseable {
     /** Returns the members that a member knows of; none if it doesn't answer. */
     List<Member> knownMembers(String endpoint) throws InterruptedException {
         try {
-            return getResponse(rpc(endpoint).cluster().list(MemberListRequest.getDefaultInstance(), timeout)).getMembersList();
+            return getResponse(rpc(endpoint).cluster().list(MemberListRequest.getDefaultInstance(), timeout))
+                    .getMembersList();
         } catch (CallFailedException silence) {
             return List.of();
         }
@@ -115,14 +124,15 @@ final class ClusterCalls implements AutoCloseable {
         candidates.sort(Comparator.comparing(member -> member.name().equals(avoided)));
         List<String> found = new ArrayList<>();
         // An election may be under way.
-        boolean isFound = !candidates.isEmpty() && await(timeout, () -> {
-            for (LocalMember member : candidates) {
-                if (knowsLeader(member)) {
-                    return found.add(member.clientUrl());
-                }
-            }
-            return false;
-        });
+        boolean isFound = !candidates.isEmpty()
+                && await(timeout, () -> {
+                    for (LocalMember member : candidates) {
+                        if (knowsLeader(member)) {
+                            return found.add(member.clientUrl());
+                        }
+                    }
+                    return false;
+                });
         if (!isFound) {
             throw new IllegalStateException("no member that runs knows a leader; see 'pharos cluster status'");
         }
@@ -141,29 +151,42 @@ final class ClusterCalls implements AutoCloseable {
 
     private void requireLogin(CallFailedException failure) {
         if (failure.is(EtcdError.AUTH_FAILED)) {
-            throw new IllegalStateException("root's password has changed; write it into " + folder.rootPassword(), failure);
+            throw new IllegalStateException(
+                    "root's password has changed; write it into " + folder.rootPassword(), failure);
         }
     }
 
     /** Returns the members of the cluster, as its leader has confirmed them. */
     List<Member> members(String contact) throws InterruptedException {
-        MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(true).build();
-        return repeat("list the members", () -> rpc(contact).cluster().list(request, timeout)).orElseThrow().getMembersList();
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        return repeat("list the members", () -> rpc(contact).cluster().list(request, timeout))
+                .orElseThrow()
+                .getMembersList();
     }
 
     /** Finds a member by its name or, before its first start, by its peer URL. */
     static Optional<Member> find(List<Member> members, String name, Optional<LocalMember> local) {
-        return members.stream().filter(member -> member.getName().equals(name)
-            || (member.getName().isEmpty() && local.map(LocalMember::peerUrl).filter(member.getPeerURLsList()::contains).isPresent())).findFirst();
+        return members.stream()
+                .filter(member -> member.getName().equals(name)
+                        || (member.getName().isEmpty()
+                                && local.map(LocalMember::peerUrl)
+                                        .filter(member.getPeerURLsList()::contains)
+                                        .isPresent()))
+                .findFirst();
     }
 
     void add(String contact, LocalMember member, boolean isLearner) throws InterruptedException {
-        MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(member.peerUrl()).setIsLearner(isLearner).build();
+        MemberAddRequest request = MemberAddRequest.newBuilder()
+                .addPeerURLs(member.peerUrl())
+                .setIsLearner(isLearner)
+                .build();
         repeat("add " + member.name(), () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
     }
 
     void promote(String contact, String name, long id) throws InterruptedException {
-        MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(id).build();
         repeat("promote " + name, () -> rpc(contact).cluster().promote(request, timeout), EtcdError.MEMBER_NOT_LEARNER);
     }
 
@@ -176,16 +199,28 @@ final class ClusterCalls implements AutoCloseable {
     void enableAuth(String contact) throws InterruptedException {
         AuthRpc auth = rpc(contact, "").auth();
         String what = "enable authentication";
-        if (repeat(what, () -> auth.status(AuthStatusRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY).map(AuthStatusResponse::getEnabled).orElse(true)) {
+        if (repeat(what, () -> auth.status(AuthStatusRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY)
+                .map(AuthStatusResponse::getEnabled)
+                .orElse(true)) {
             return;
         }
         String password = NewPassword.inFile(folder.rootPassword());
-        AuthUserAddRequest user = AuthUserAddRequest.newBuilder().setName("root").setPassword(password).build();
-        if (repeat(what, () -> auth.addUser(user, timeout), EtcdError.USER_EXISTS).isEmpty()) {
-            AuthUserChangePasswordRequest change = AuthUserChangePasswordRequest.newBuilder().setName("root").setPassword(password).build();
+        AuthUserAddRequest user = AuthUserAddRequest.newBuilder()
+                .setName("root")
+                .setPassword(password)
+                .build();
+        if (repeat(what, () -> auth.addUser(user, timeout), EtcdError.USER_EXISTS)
+                .isEmpty()) {
+            AuthUserChangePasswordRequest change = AuthUserChangePasswordRequest.newBuilder()
+                    .setName("root")
+                    .setPassword(password)
+                    .build();
             repeat(what, () -> auth.changePassword(change, timeout));
         }
-        AuthUserGrantRoleRequest grant = AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build();
+        AuthUserGrantRoleRequest grant = AuthUserGrantRoleRequest.newBuilder()
+                .setUser("root")
+                .setRole("root")
+                .build();
         repeat(what, () -> auth.grantRole(grant, timeout));
         repeat(what, () -> auth.enable(AuthEnableRequest.getDefaultInstance(), timeout), EtcdError.USER_EMPTY);
     }
@@ -196,7 +231,8 @@ final class ClusterCalls implements AutoCloseable {
      * @param done errors that say that an earlier attempt has succeeded
      * @return the response; empty after one of those errors
      */
-    private <A> Optional<A> repeat(String what, Supplier<CompletableFuture<A>> call, EtcdError... done) throws InterruptedException {
+    private <A> Optional<A> repeat(String what, Supplier<CompletableFuture<A>> call, EtcdError... done)
+            throws InterruptedException {
         long deadline = System.nanoTime() + wait.toNanos();
         while (true) {
             try {
@@ -206,8 +242,9 @@ final class ClusterCalls implements AutoCloseable {
                 if (Stream.of(done).anyMatch(failure::is)) {
                     return Optional.empty();
                 }
-                boolean mayPass = failure.is(EtcdError.LEARNER_NOT_READY) || failure.is(EtcdError.NOT_LEADER)
-                    || (failure.isTransient() && !failure.is(EtcdError.NOT_ENOUGH_STARTED_MEMBERS));
+                boolean mayPass = failure.is(EtcdError.LEARNER_NOT_READY)
+                        || failure.is(EtcdError.NOT_LEADER)
+                        || (failure.isTransient() && !failure.is(EtcdError.NOT_ENOUGH_STARTED_MEMBERS));
                 if (!mayPass || System.nanoTime() - deadline >= 0) {
                     throw new IllegalStateException("cannot " + what + ": " + failure.getMessage(), failure);
                 }

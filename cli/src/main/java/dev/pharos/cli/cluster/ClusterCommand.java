@@ -1,23 +1,23 @@
 package dev.pharos.cli.cluster;
 
-import dev.pharos.cli.runtime.RawProcessArguments;
-import dev.pharos.cli.runtime.ExitException;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
-import dev.pharos.cli.text.ByteText;
+import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.etcdutl.console.FileErrorText;
 import dev.pharos.cli.runtime.Command;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.Set;
-import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.CommonFlags;
-import java.nio.channels.FileChannel;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.RawProcessArguments;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
 import java.io.IOException;
-import dev.pharos.cli.arguments.CommandSyntax;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** A command of {@code pharos cluster}. */
 public final class ClusterCommand implements Command {
@@ -28,10 +28,13 @@ public final class ClusterCommand implements Command {
 
     /** The flags of all commands. */
     public static final List<Flag> FLAGS = List.of(
-        Flag.string("dir", "pharos-cluster", "the folder; or PHAROS_CLUSTER_DIR").withShorthand('d'),
-        Flag.integer("port", "23790", "first port for new members, if it is free; or PHAROS_CLUSTER_PORT").withShorthand('p'),
-        Flag.duration("wait", "3m", "how long to wait for members, or for the cluster to agree").withShorthand('w'),
-        CommonFlags.OUTPUT);
+            Flag.string("dir", "pharos-cluster", "the folder; or PHAROS_CLUSTER_DIR")
+                    .withShorthand('d'),
+            Flag.integer("port", "23790", "first port for new members, if it is free; or PHAROS_CLUSTER_PORT")
+                    .withShorthand('p'),
+            Flag.duration("wait", "3m", "how long to wait for members, or for the cluster to agree")
+                    .withShorthand('w'),
+            CommonFlags.OUTPUT);
 
     private static final Flag LEARNER = Flag.bool("learner", "the member doesn't vote until you promote it");
     private static final int MANY = Integer.MAX_VALUE;
@@ -60,28 +63,103 @@ public final class ClusterCommand implements Command {
 
     private static Stream<Command> forProcesses() {
         return Stream.of(
-            new ClusterCommand(new CommandSyntax("start", "[COUNT | NAME...] [-- FLAG...]",
-                 "Creates a cluster, or starts the members that don't run\n"
-                 + "A new cluster has COUNT members (3; at most 7), m1 and so on. They get the FLAGs at every start.",
-                 Flag.bool("secure", "with TLS and a user root; certificates and password are in DIR/security")), 0, MANY, ClusterOperations::start),
-            new ClusterCommand(new CommandSyntax("status", "", "Shows the members"), 0, 0, (cluster, none) -> cluster.status()),
-            new ClusterCommand(new CommandSyntax("endpoints", "", "Prints the members' addresses, for --endpoints"), 0, 0, (cluster, none) -> cluster.endpoints()),
-            new ClusterCommand(new CommandSyntax("stop", "[NAME...]", "Stops all members, or these"), 0, MANY, (cluster, names) -> cluster.processes().stop(cluster.named(names))),
-            new ClusterCommand(new CommandSyntax("restart", "[NAME...]", "Restarts all members, or these, one after the other"), 0, MANY, (cluster, names) -> cluster.processes().restart(cluster.named(names))),
-            new ClusterCommand(new CommandSyntax("kill", "NAME...", "Ends members at once (SIGKILL); nothing acknowledged is lost"), 1, MANY, (cluster, names) -> cluster.processes().kill(cluster.named(names))),
-            new ClusterCommand(new CommandSyntax("pause", "NAME...", "Freezes members (SIGSTOP)"), 1, MANY, (cluster, names) -> cluster.processes().signal(cluster.named(names), "STOP", "is frozen")),
-            new ClusterCommand(new CommandSyntax("resume", "NAME...", "Lets frozen members go on"), 1, MANY, (cluster, names) -> cluster.processes().signal(cluster.named(names), "CONT", "goes on")));
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "start",
+                                "[COUNT | NAME...] [-- FLAG...]",
+                                "Creates a cluster, or starts the members that don't run\n"
+                                        + "A new cluster has COUNT members (3; at most 7), m1 and so on. They get the FLAGs at every start.",
+                                Flag.bool(
+                                        "secure",
+                                        "with TLS and a user root; certificates and password are in DIR/security")),
+                        0,
+                        MANY,
+                        ClusterOperations::start),
+                new ClusterCommand(
+                        new CommandSyntax("status", "", "Shows the members"),
+                        0,
+                        0,
+                        (cluster, none) -> cluster.status()),
+                new ClusterCommand(
+                        new CommandSyntax("endpoints", "", "Prints the members' addresses, for --endpoints"),
+                        0,
+                        0,
+                        (cluster, none) -> cluster.endpoints()),
+                new ClusterCommand(
+                        new CommandSyntax("stop", "[NAME...]", "Stops all members, or these"),
+                        0,
+                        MANY,
+                        (cluster, names) -> cluster.processes().stop(cluster.named(names))),
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "restart", "[NAME...]", "Restarts all members, or these, one after the other"),
+                        0,
+                        MANY,
+                        (cluster, names) -> cluster.processes().restart(cluster.named(names))),
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "kill", "NAME...", "Ends members at once (SIGKILL); nothing acknowledged is lost"),
+                        1,
+                        MANY,
+                        (cluster, names) -> cluster.processes().kill(cluster.named(names))),
+                new ClusterCommand(
+                        new CommandSyntax("pause", "NAME...", "Freezes members (SIGSTOP)"),
+                        1,
+                        MANY,
+                        (cluster, names) -> cluster.processes().signal(cluster.named(names), "STOP", "is frozen")),
+                new ClusterCommand(
+                        new CommandSyntax("resume", "NAME...", "Lets frozen members go on"),
+                        1,
+                        MANY,
+                        (cluster, names) -> cluster.processes().signal(cluster.named(names), "CONT", "goes on")));
     }
 
     private static Stream<Command> forMembership() {
         return Stream.of(
-            new ClusterCommand(new CommandSyntax("add", "[NAME]", "Adds a member to the running cluster, and starts it", LEARNER), 0, 1, ClusterOperations::add),
-            new ClusterCommand(new CommandSyntax("join", "HOST:PORT [NAME]", "Adds a member to a cluster of Pharos or etcd that was started otherwise", LEARNER), 1, 2, ClusterOperations::join),
-            new ClusterCommand(new CommandSyntax("promote", "NAME", "Makes a voter of a learner, once it has caught up"), 1, 1, (cluster, names) -> cluster.promote(names.get(0))),
-            new ClusterCommand(new CommandSyntax("remove", "NAME", "Removes a member; its data is kept in DIR/removed"), 1, 1, (cluster, names) -> cluster.remove(names.get(0))),
-            new ClusterCommand(new CommandSyntax("replace", "NAME", "Removes a dead member, and adds a new one in its place"), 1, 1, (cluster, names) -> cluster.replace(names.get(0))),
-            new ClusterCommand(new CommandSyntax("restore", "FILE [COUNT]", "Starts the stopped cluster, or a new one, from a backup\nThe former data is kept in DIR/removed."), 1, 2, ClusterOperations::restore),
-            new ClusterCommand(new CommandSyntax("alone", "NAME", "Goes on with one member, after the majority is lost for ever"), 1, 1, (cluster, names) -> cluster.alone(names.get(0))));
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "add", "[NAME]", "Adds a member to the running cluster, and starts it", LEARNER),
+                        0,
+                        1,
+                        ClusterOperations::add),
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "join",
+                                "HOST:PORT [NAME]",
+                                "Adds a member to a cluster of Pharos or etcd that was started otherwise",
+                                LEARNER),
+                        1,
+                        2,
+                        ClusterOperations::join),
+                new ClusterCommand(
+                        new CommandSyntax("promote", "NAME", "Makes a voter of a learner, once it has caught up"),
+                        1,
+                        1,
+                        (cluster, names) -> cluster.promote(names.get(0))),
+                new ClusterCommand(
+                        new CommandSyntax("remove", "NAME", "Removes a member; its data is kept in DIR/removed"),
+                        1,
+                        1,
+                        (cluster, names) -> cluster.remove(names.get(0))),
+                new ClusterCommand(
+                        new CommandSyntax("replace", "NAME", "Removes a dead member, and adds a new one in its place"),
+                        1,
+                        1,
+                        (cluster, names) -> cluster.replace(names.get(0))),
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "restore",
+                                "FILE [COUNT]",
+                                "Starts the stopped cluster, or a new one, from a backup\nThe former data is kept in DIR/removed."),
+                        1,
+                        2,
+                        ClusterOperations::restore),
+                new ClusterCommand(
+                        new CommandSyntax(
+                                "alone", "NAME", "Goes on with one member, after the majority is lost for ever"),
+                        1,
+                        1,
+                        (cluster, names) -> cluster.alone(names.get(0))));
     }
 
     @Override
@@ -91,9 +169,11 @@ public final class ClusterCommand implements Command {
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
-        List<String> arguments = command.positional().stream().map(ByteText::toUnicode).toList();
+        List<String> arguments =
+                command.positional().stream().map(ByteText::toUnicode).toList();
         if (arguments.size() < minArguments || arguments.size() > maxArguments) {
-            throw ExitException.badArguments(("usage: pharos cluster " + syntax.path() + " " + syntax.arguments()).strip());
+            throw ExitException.badArguments(
+                    ("usage: pharos cluster " + syntax.path() + " " + syntax.arguments()).strip());
         }
         boolean isJson = CommonFlags.isJsonOutput(command.arguments());
         String port = setting(command, "port");
@@ -102,8 +182,10 @@ public final class ClusterCommand implements Command {
         }
         ClusterFolder folder = new ClusterFolder(RawProcessArguments.path(setting(command, "dir")));
         try (ClusterOperations cluster = new ClusterOperations(command, folder, Integer.parseInt(port))) {
-            if (!Set.of("start", "join", "restore").contains(syntax.path()) && folder.members().isEmpty()) {
-                throw new IllegalStateException("there is no cluster in " + folder.root() + "; start one, or name its folder with --dir");
+            if (!Set.of("start", "join", "restore").contains(syntax.path())
+                    && folder.members().isEmpty()) {
+                throw new IllegalStateException(
+                        "there is no cluster in " + folder.root() + "; start one, or name its folder with --dir");
             }
             if (Set.of("status", "endpoints").contains(syntax.path())) {
                 action.run(cluster, arguments);
@@ -119,7 +201,8 @@ public final class ClusterCommand implements Command {
     }
 
     /** Runs the action while no other command changes the cluster. */
-    private void change(RunningCommand command, ClusterFolder folder, ClusterOperations cluster, List<String> arguments) throws IOException, InterruptedException {
+    private void change(RunningCommand command, ClusterFolder folder, ClusterOperations cluster, List<String> arguments)
+            throws IOException, InterruptedException {
         Path file = Files.createDirectories(folder.root()).resolve("lock");
         try (FileChannel lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
@@ -136,8 +219,12 @@ public final class ClusterCommand implements Command {
     }
 
     private static String setting(RunningCommand command, String flag) {
-        String variable = command.processContext().environment().getOrDefault("PHAROS_CLUSTER_" + flag.toUpperCase(Locale.ROOT), "");
-        String value = command.arguments().isSet(flag) || variable.isEmpty() ? command.arguments().string(flag) : variable;
+        String variable = command.processContext()
+                .environment()
+                .getOrDefault("PHAROS_CLUSTER_" + flag.toUpperCase(Locale.ROOT), "");
+        String value = command.arguments().isSet(flag) || variable.isEmpty()
+                ? command.arguments().string(flag)
+                : variable;
         if (value.isEmpty()) {
             throw ExitException.badArguments("--" + flag + " is empty");
         }

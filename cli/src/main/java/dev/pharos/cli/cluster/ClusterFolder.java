@@ -1,22 +1,22 @@
 package dev.pharos.cli.cluster;
 
-import java.time.Duration;
-import java.util.TreeMap;
-import java.nio.file.Files;
-import java.util.HashSet;
-import java.util.stream.Collectors;
-import java.util.Map;
-import dev.pharos.wire.tls.CertificateAuthority;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.Optional;
-import java.util.ArrayList;
 import dev.pharos.cli.runtime.CommonFlags;
-import java.nio.file.Path;
-import java.io.IOException;
 import dev.pharos.cli.runtime.NewPassword;
+import dev.pharos.wire.tls.CertificateAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The folder of a cluster on this machine: its members, their common flags, and its secrets. Not thread-safe. */
 final class ClusterFolder {
@@ -50,7 +50,9 @@ final class ClusterFolder {
                 members.add(LocalMember.read(folder, isSecure()));
             }
         }
-        members.sort(Comparator.comparingInt((LocalMember member) -> member.name().length()).thenComparing(LocalMember::name));
+        members.sort(
+                Comparator.comparingInt((LocalMember member) -> member.name().length())
+                        .thenComparing(LocalMember::name));
         return members;
     }
 
@@ -64,7 +66,8 @@ final class ClusterFolder {
 
     /** Returns a member that isn't saved yet. It has the first two ports from this one on that nobody uses. */
     LocalMember newMember(String name, int firstPort) throws IOException {
-        if (!name.matches("[A-Za-z][A-Za-z0-9._-]{0,62}") || Set.of(REMOVED, "security", "flags", "token", "env", "lock").contains(name)) {
+        if (!name.matches("[A-Za-z][A-Za-z0-9._-]{0,62}")
+                || Set.of(REMOVED, "security", "flags", "token", "env", "lock").contains(name)) {
             throw new IllegalArgumentException("'" + name + "' cannot be the name of a member");
         }
         Set<Integer> own = new HashSet<>();
@@ -110,7 +113,11 @@ final class ClusterFolder {
         List<String> flags = new ArrayList<>(List.of("--initial-cluster-token", token()));
         if (isSecure()) {
             for (String prefix : List.of("--", "--peer-")) {
-                flags.addAll(List.of(prefix + "cert-file", secret("member.pem").toString(), prefix + "key-file", secret("member.key").toString()));
+                flags.addAll(List.of(
+                        prefix + "cert-file",
+                        secret("member.pem").toString(),
+                        prefix + "key-file",
+                        secret("member.key").toString()));
             }
             flags.addAll(List.of("--peer-trusted-ca-file", secret("ca.pem").toString(), "--peer-client-cert-auth"));
             flags.addAll(List.of("--peer-cert-allowed-cn", MEMBER_NAME));
@@ -126,7 +133,9 @@ final class ClusterFolder {
     }
 
     private String token() throws IOException {
-        return Files.exists(root.resolve("token")) ? Files.readString(root.resolve("token")).strip() : "pharos-cluster";
+        return Files.exists(root.resolve("token"))
+                ? Files.readString(root.resolve("token")).strip()
+                : "pharos-cluster";
     }
 
     void saveToken(String token) throws IOException {
@@ -146,7 +155,10 @@ final class ClusterFolder {
         Path draft = root.resolve("security.new");
         CertificateAuthority authority = CertificateAuthority.create("pharos-cluster CA", AUTHORITY_VALIDITY);
         CertificateAuthority.write(authority.identity(), draft.resolve("ca.pem"), draft.resolve("ca.key"));
-        CertificateAuthority.write(authority.issue(MEMBER_NAME, List.of("localhost", HOST), MEMBER_VALIDITY), draft.resolve("member.pem"), draft.resolve("member.key"));
+        CertificateAuthority.write(
+                authority.issue(MEMBER_NAME, List.of("localhost", HOST), MEMBER_VALIDITY),
+                draft.resolve("member.pem"),
+                draft.resolve("member.key"));
         NewPassword.inFile(draft.resolve("root-password"));
         Files.move(draft, root.resolve("security"));
     }
@@ -158,8 +170,14 @@ final class ClusterFolder {
     /** Returns the flags with which a client works as the user root, without the endpoints. */
     Map<String, String> clientFlags() {
         return isSecure()
-            ? Map.of("cacert", secret("ca.pem").toString(), "user", "root", "password-file", rootPassword().toString())
-            : Map.of();
+                ? Map.of(
+                        "cacert",
+                        secret("ca.pem").toString(),
+                        "user",
+                        "root",
+                        "password-file",
+                        rootPassword().toString())
+                : Map.of();
     }
 
     /** The file that sets the variables of clients. A secure cluster has it once authentication is enabled. */
@@ -170,8 +188,11 @@ final class ClusterFolder {
     void saveVariables() throws IOException {
         Map<String, String> flags = new TreeMap<>(clientFlags());
         flags.put("endpoints", endpoints());
-        Files.write(variables(), flags.entrySet().stream()
-            .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "=" + quote(flag.getValue())).toList());
+        Files.write(
+                variables(),
+                flags.entrySet().stream()
+                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "=" + quote(flag.getValue()))
+                        .toList());
     }
 
     /** Quotes a word for a shell, if it needs that. */

@@ -1,30 +1,30 @@
 package dev.pharos.cli.cluster;
 
-import java.util.LinkedHashSet;
-import dev.pharos.wire.proto.etcdserverpb.Member;
-import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.cli.runtime.RawProcessArguments;
-import java.time.Duration;
-import java.time.Clock;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
-import dev.pharos.cli.etcdutl.datadir.SnapshotRestore;
-import dev.pharos.cli.text.ByteText;
-import java.io.PrintStream;
-import java.util.stream.Collectors;
-import java.time.ZoneId;
-import dev.pharos.cli.etcdutl.datadir.RestoreOptions;
-import java.util.List;
-import java.util.Optional;
-import dev.pharos.cli.runtime.RunningCommand;
-import java.util.ArrayList;
-import dev.pharos.cli.runtime.CommonFlags;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.nio.file.Path;
-import dev.pharos.cli.etcdutl.console.ToolLog;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.etcdutl.console.ToolContext;
+import dev.pharos.cli.etcdutl.console.ToolLog;
+import dev.pharos.cli.etcdutl.datadir.RestoreOptions;
+import dev.pharos.cli.etcdutl.datadir.SnapshotRestore;
+import dev.pharos.cli.runtime.CommonFlags;
+import dev.pharos.cli.runtime.RawProcessArguments;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** What the commands of {@code pharos cluster} do. One command uses an instance. */
 final class ClusterOperations implements AutoCloseable {
@@ -45,13 +45,17 @@ final class ClusterOperations implements AutoCloseable {
         this.folder = folder;
         this.firstPort = firstPort;
         Duration wait = arguments.duration("wait");
-        this.calls = new ClusterCalls(folder, wait, Duration.ofSeconds(5L * command.processContext().slowdown()));
-        this.processes = new MemberProcesses(folder, calls, command.processContext().environment(), wait, this::say);
+        this.calls = new ClusterCalls(
+                folder, wait, Duration.ofSeconds(5L * command.processContext().slowdown()));
+        this.processes =
+                new MemberProcesses(folder, calls, command.processContext().environment(), wait, this::say);
     }
 
     /** Prints progress. With JSON output, standard output has only the status at the end. */
     private void say(String line) {
-        (CommonFlags.isJsonOutput(arguments) ? command.err() : command.out()).line(ByteText.ofUnicode(line)).flush();
+        (CommonFlags.isJsonOutput(arguments) ? command.err() : command.out())
+                .line(ByteText.ofUnicode(line))
+                .flush();
     }
 
     MemberProcesses processes() {
@@ -86,7 +90,8 @@ final class ClusterOperations implements AutoCloseable {
         } else if (hasCount && count != size) {
             throw refusal("has " + size + " members; use add or remove");
         } else if (!flags.isEmpty()) {
-            throw refusal("has its flags already; change them in " + folder.root().resolve("flags") + ", one on each line");
+            throw refusal(
+                    "has its flags already; change them in " + folder.root().resolve("flags") + ", one on each line");
         }
         List<LocalMember> members = named(names);
         processes.start(members);
@@ -97,7 +102,8 @@ final class ClusterOperations implements AutoCloseable {
         folder.saveVariables();
         if (names.isEmpty()) {
             say("The web console is at " + members.get(0).clientUrl() + "/ui/");
-            say("To point etcdctl and the other clients at this cluster, run: . " + ClusterFolder.quote(folder.variables().toString()));
+            say("To point etcdctl and the other clients at this cluster, run: . "
+                    + ClusterFolder.quote(folder.variables().toString()));
         }
     }
 
@@ -115,7 +121,9 @@ final class ClusterOperations implements AutoCloseable {
     private void found(int count) throws IOException {
         List<LocalMember> members = new ArrayList<>();
         for (int number = 1; number <= count; number++) {
-            members.add(folder.newMember("m" + number, members.isEmpty() ? firstPort : members.get(number - 2).peerPort() + 1));
+            members.add(folder.newMember(
+                    "m" + number,
+                    members.isEmpty() ? firstPort : members.get(number - 2).peerPort() + 1));
         }
         for (LocalMember member : members) {
             member.save("new", initialCluster(members));
@@ -123,7 +131,9 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     private static String initialCluster(List<LocalMember> members) {
-        return members.stream().map(member -> member.name() + "=" + member.peerUrl()).collect(Collectors.joining(","));
+        return members.stream()
+                .map(member -> member.name() + "=" + member.peerUrl())
+                .collect(Collectors.joining(","));
     }
 
     void add(List<String> names) throws IOException, InterruptedException {
@@ -133,10 +143,12 @@ final class ClusterOperations implements AutoCloseable {
     void join(List<String> words) throws IOException, InterruptedException {
         String contact = words.get(0);
         if (!contact.matches("(http://)?[^/:]+:[0-9]+")) {
-            throw new IllegalArgumentException("join needs the HOST:PORT at which clients reach a member, not " + contact);
+            throw new IllegalArgumentException(
+                    "join needs the HOST:PORT at which clients reach a member, not " + contact);
         }
         if (calls.knownMembers(contact).isEmpty()) {
-            throw new IllegalStateException("no cluster lists its members at " + contact + "; it must have neither TLS nor users");
+            throw new IllegalStateException(
+                    "no cluster lists its members at " + contact + "; it must have neither TLS nor users");
         }
         add(Optional.of(contact), words.subList(1, words.size()));
     }
@@ -158,12 +170,14 @@ final class ClusterOperations implements AutoCloseable {
         // Afterwards, the cluster may lack a majority until the new member runs.
         List<String> cluster = new ArrayList<>(List.of(member.name() + "=" + member.peerUrl()));
         for (Member other : calls.members(contact)) {
-            if (other.getPeerURLsList().contains(member.peerUrl()) && other.getName().isEmpty()) {
+            if (other.getPeerURLsList().contains(member.peerUrl())
+                    && other.getName().isEmpty()) {
                 // An interrupted command has added it already.
                 continue;
             }
             if (other.getName().equals(member.name()) || other.getPeerURLsList().contains(member.peerUrl())) {
-                throw new IllegalStateException("the member " + other.getName() + " has this name or " + member.peerUrl() + "; choose another name, or --port");
+                throw new IllegalStateException("the member " + other.getName() + " has this name or "
+                        + member.peerUrl() + "; choose another name, or --port");
             }
             String name = other.getName().isEmpty() ? Long.toHexString(other.getID()) : other.getName();
             other.getPeerURLsList().forEach(url -> cluster.add(name + "=" + url));
@@ -176,7 +190,8 @@ final class ClusterOperations implements AutoCloseable {
 
     void promote(String name) throws IOException, InterruptedException {
         String contact = calls.findContact("");
-        Member member = ClusterCalls.find(calls.members(contact), name, folder.find(name)).orElseThrow(() -> refusal("has no member " + name));
+        Member member = ClusterCalls.find(calls.members(contact), name, folder.find(name))
+                .orElseThrow(() -> refusal("has no member " + name));
         if (member.getIsLearner()) {
             calls.promote(contact, name, member.getID());
         }
@@ -271,18 +286,36 @@ final class ClusterOperations implements AutoCloseable {
 
     private void restore(Path backup, LocalMember member, String cluster, String token) throws IOException {
         DurableDirectories.remove(restored(member));
-        RestoreOptions options = new RestoreOptions(restored(member), Optional.empty(), member.name(), cluster, token, member.peerUrl(),
-            RestoreOptions.HashCheck.REQUIRED, new RestoreOptions.Numbers(0, 0));
-        try (PrintStream log = new PrintStream(Files.newOutputStream(member.log(), StandardOpenOption.CREATE, StandardOpenOption.APPEND), true, StandardCharsets.ISO_8859_1)) {
-            SnapshotRestore.run(backup, options, new ToolContext(log, log, new ToolLog(log, Clock.system(ZoneId.systemDefault())), command.progress()));
+        RestoreOptions options = new RestoreOptions(
+                restored(member),
+                Optional.empty(),
+                member.name(),
+                cluster,
+                token,
+                member.peerUrl(),
+                RestoreOptions.HashCheck.REQUIRED,
+                new RestoreOptions.Numbers(0, 0));
+        try (PrintStream log = new PrintStream(
+                Files.newOutputStream(member.log(), StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                true,
+                StandardCharsets.ISO_8859_1)) {
+            SnapshotRestore.run(
+                    backup,
+                    options,
+                    new ToolContext(
+                            log, log, new ToolLog(log, Clock.system(ZoneId.systemDefault())), command.progress()));
         }
     }
 
     void alone(String name) throws IOException, InterruptedException {
         LocalMember survivor = folder.member(name);
-        List<LocalMember> others = folder.members().stream().filter(member -> !member.equals(survivor)).toList();
-        others.forEach(other -> requireDead(other, "that the majority is lost for ever must be true (pharos cluster kill " + other.name() + ")"));
-        ClusterCalls.Condition isAlone = () -> survivor.isAwake() && calls.knownMembers(survivor.clientUrl()).size() == 1;
+        List<LocalMember> others = folder.members().stream()
+                .filter(member -> !member.equals(survivor))
+                .toList();
+        others.forEach(other -> requireDead(
+                other, "that the majority is lost for ever must be true (pharos cluster kill " + other.name() + ")"));
+        ClusterCalls.Condition isAlone = () ->
+                survivor.isAwake() && calls.knownMembers(survivor.clientUrl()).size() == 1;
         if (!isAlone.holds()) {
             if (!Files.isDirectory(survivor.data())) {
                 throw new IllegalStateException(name + " has no data to go on with");
@@ -306,7 +339,11 @@ final class ClusterOperations implements AutoCloseable {
 
     void endpoints() throws IOException {
         String endpoints = folder.endpoints();
-        command.out().line(CommonFlags.isJsonOutput(arguments) ? "[\"" + endpoints.replace(",", "\",\"") + "\"]" : endpoints);
+        command.out()
+                .line(
+                        CommonFlags.isJsonOutput(arguments)
+                                ? "[\"" + endpoints.replace(",", "\",\"") + "\"]"
+                                : endpoints);
     }
 
     @Override

@@ -1,24 +1,25 @@
 package dev.pharos.cli.cluster;
 
-import dev.pharos.wire.proto.etcdserverpb.Member;
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import java.util.LinkedHashMap;
-import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
-import java.util.Map;
-import dev.pharos.wire.error.EtcdError;
-import java.util.List;
-import java.util.Optional;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.runtime.RunningCommand;
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import com.google.gson.JsonElement;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The status of all members of a cluster, for people and for programs. */
 final class ClusterStatus {
-    private static final List<String> FIELDS = List.of("name", "id", "pid", "role", "clients", "peers", "term", "index", "dbSize", "health");
+    private static final List<String> FIELDS =
+            List.of("name", "id", "pid", "role", "clients", "peers", "term", "index", "dbSize", "health");
 
     private final JsonArray rows = new JsonArray();
 
@@ -48,7 +49,8 @@ final class ClusterStatus {
             }
         }
         for (Member other : listed) {
-            status.addRow(other.getName(), String.join(",", other.getPeerURLsList()), "elsewhere").addProperty("id", Long.toHexString(other.getID()));
+            status.addRow(other.getName(), String.join(",", other.getPeerURLsList()), "elsewhere")
+                    .addProperty("id", Long.toHexString(other.getID()));
         }
         return status;
     }
@@ -97,10 +99,13 @@ final class ClusterStatus {
     }
 
     String table() {
-        AlignedColumns table = AlignedColumns.withHead("NAME", "ID", "PID", "ROLE", "CLIENTS", "PEERS", "TERM", "INDEX", "DB SIZE", "HEALTH");
+        AlignedColumns table = AlignedColumns.withHead(
+                "NAME", "ID", "PID", "ROLE", "CLIENTS", "PEERS", "TERM", "INDEX", "DB SIZE", "HEALTH");
         for (JsonElement element : rows) {
             JsonObject row = element.getAsJsonObject();
-            table.row(FIELDS.stream().map(field -> row.has(field) ? row.get(field).getAsString().replaceFirst("^https?://", "") : "").toArray(String[]::new));
+            table.row(FIELDS.stream()
+                    .map(field -> row.has(field) ? row.get(field).getAsString().replaceFirst("^https?://", "") : "")
+                    .toArray(String[]::new));
         }
         return table.toString().stripTrailing();
     }

@@ -1,24 +1,24 @@
 package dev.pharos.cli.cluster;
 
-import java.util.Properties;
-import java.io.StringReader;
-import java.time.Instant;
 import dev.pharos.cli.runtime.RawProcessArguments;
-import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
-import java.io.File;
 import dev.pharos.cli.text.ByteText;
-import java.net.InetAddress;
-import java.util.Map;
-import java.util.List;
-import java.io.InputStream;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 
 /**
  * A member with its folder and its process. The process is known by its id and its start time, so that no other process gets a signal.
@@ -43,7 +43,11 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     static LocalMember read(Path folder, boolean isSecure) throws IOException {
         Properties settings = settings(folder);
         try {
-            return new LocalMember(folder, isSecure, Integer.parseInt(settings.getProperty("client", "")), Integer.parseInt(settings.getProperty("peer", "")));
+            return new LocalMember(
+                    folder,
+                    isSecure,
+                    Integer.parseInt(settings.getProperty("client", "")),
+                    Integer.parseInt(settings.getProperty("peer", "")));
         } catch (NumberFormatException damaged) {
             throw new IOException(folder.resolve(SETTINGS) + " names no ports", damaged);
         }
@@ -98,7 +102,9 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     String logTail() throws IOException {
         try (InputStream in = Files.newInputStream(log())) {
             in.skipNBytes(Math.max(0, Files.size(log()) - LOG_TAIL_BYTES));
-            List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+            List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
             return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
         }
     }
@@ -119,11 +125,13 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     void launch(Map<String, String> environment, List<String> flags) throws IOException {
         for (int port : ports()) {
             if (!isFree(port)) {
-                throw new IllegalStateException("somebody else listens on port " + port + ", which " + name() + " needs");
+                throw new IllegalStateException(
+                        "somebody else listens on port " + port + ", which " + name() + " needs");
             }
         }
         Properties settings = settings(folder);
-        List<String> command = new ArrayList<>(List.of("setsid", ByteText.toUnicode(environment.getOrDefault("PHAROS_COMMAND", "pharos"))));
+        List<String> command = new ArrayList<>(
+                List.of("setsid", ByteText.toUnicode(environment.getOrDefault("PHAROS_COMMAND", "pharos"))));
         command.addAll(List.of("--name", name(), "--data-dir", data().toString()));
         command.addAll(List.of("--listen-client-urls", clientUrl(), "--advertise-client-urls", clientUrl()));
         command.addAll(List.of("--listen-peer-urls", peerUrl(), "--initial-advertise-peer-urls", peerUrl()));
@@ -131,14 +139,19 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
         command.addAll(List.of("--initial-cluster-state", settings.getProperty("state", "")));
         command.addAll(flags);
         command.replaceAll(word -> RawProcessArguments.encodeForChild(ByteText.ofUnicode(word)));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null")).redirectErrorStream(true)
-             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         // Only flags configure these members.
         builder.environment().keySet().removeIf(name -> name.matches("ETCD_.*|PHAROS_(?!HEAP$|FAILPOINTS$).*"));
         builder.environment().put("PHAROS_JAVA_OPTS", environment.getOrDefault("PHAROS_MEMBER_JAVA_OPTS", ""));
-        Files.writeString(log(), "---- " + Instant.now() + " start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.writeString(
+                log(), "---- " + Instant.now() + " start\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         long pid = builder.start().pid();
-        Files.writeString(folder.resolve("pid"), pid + " " + stat(pid).map(fields -> fields[START_TIME]).orElse("0") + "\n");
+        Files.writeString(
+                folder.resolve("pid"),
+                pid + " " + stat(pid).map(fields -> fields[START_TIME]).orElse("0") + "\n");
     }
 
     Optional<Running> process() {
@@ -146,8 +159,10 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
             String[] known = Files.readString(folder.resolve("pid")).strip().split(" ", -1);
             long pid = Long.parseLong(known[0]);
             // A zombie has ended, although its id still exists.
-            return stat(pid).filter(fields -> known.length == 2 && fields[START_TIME].equals(known[1]) && !fields[0].equals("Z"))
-               .map(fields -> new Running(pid, fields[0].equals("T")));
+            return stat(pid)
+                    .filter(fields ->
+                            known.length == 2 && fields[START_TIME].equals(known[1]) && !fields[0].equals("Z"))
+                    .map(fields -> new Running(pid, fields[0].equals("T")));
         } catch (IOException | NumberFormatException neverStarted) {
             return Optional.empty();
         }
@@ -174,6 +189,13 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     /** Sends a signal, such as {@code TERM}, and returns whether the member runs. */
     boolean signal(String name) throws IOException, InterruptedException {
         Optional<Running> running = process();
-        return running.isPresent() && new ProcessBuilder("/bin/sh", "-c", "kill -s " + name + " " + running.get().pid()).start().waitFor() == 0;
+        return running.isPresent()
+                && new ProcessBuilder(
+                                        "/bin/sh",
+                                        "-c",
+                                        "kill -s " + name + " " + running.get().pid())
+                                .start()
+                                .waitFor()
+                        == 0;
     }
 }

@@ -1,14 +1,14 @@
 package dev.pharos.cli.cluster;
 
-import java.util.Map;
-import java.time.Duration;
 import dev.pharos.wire.text.GoDuration;
-import java.util.List;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.stream.Collectors;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Starts and ends the processes of members, and says what it does. Each method can be repeated. Not thread-safe. */
 final class MemberProcesses {
@@ -20,7 +20,12 @@ final class MemberProcesses {
     private final Duration wait;
     private final Consumer<String> out;
 
-    MemberProcesses(ClusterFolder folder, ClusterCalls calls, Map<String, String> environment, Duration wait, Consumer<String> out) {
+    MemberProcesses(
+            ClusterFolder folder,
+            ClusterCalls calls,
+            Map<String, String> environment,
+            Duration wait,
+            Consumer<String> out) {
         this.folder = folder;
         this.calls = calls;
         this.environment = environment;
@@ -41,7 +46,8 @@ final class MemberProcesses {
             } else if (process.get().isFrozen()) {
                 throw new IllegalStateException(member.name() + " is frozen; use resume");
             } else {
-                out.accept(member.name() + " runs already: process " + process.get().pid());
+                out.accept(member.name() + " runs already: process "
+                        + process.get().pid());
             }
         }
         if (!started.isEmpty()) {
@@ -49,16 +55,19 @@ final class MemberProcesses {
         }
         for (LocalMember member : started) {
             if (!ClusterCalls.await(wait, () -> allRun(started) && calls.serves(member))) {
-                throw new IllegalStateException(member.name() + " does not serve after " + GoDuration.format(wait) + "; it needs a majority of the members. Its log is " + member.log());
+                throw new IllegalStateException(member.name() + " does not serve after " + GoDuration.format(wait)
+                        + "; it needs a majority of the members. Its log is " + member.log());
             }
-            out.accept(member.name() + " serves: process " + member.process().map(LocalMember.Running::pid).orElse(0L) + ", clients " + member.clientUrl());
+            out.accept(member.name() + " serves: process "
+                    + member.process().map(LocalMember.Running::pid).orElse(0L) + ", clients " + member.clientUrl());
         }
     }
 
     private static boolean allRun(List<LocalMember> members) throws IOException {
         for (LocalMember member : members) {
             if (!member.isRunning()) {
-                throw new IllegalStateException(member.name() + " ended; its log is " + member.log() + ", and ends with:\n" + member.logTail());
+                throw new IllegalStateException(
+                        member.name() + " ended; its log is " + member.log() + ", and ends with:\n" + member.logTail());
             }
         }
         return true;
@@ -73,7 +82,8 @@ final class MemberProcesses {
         end(members, " is dead", "KILL");
     }
 
-    private void end(List<LocalMember> members, String result, String... signals) throws IOException, InterruptedException {
+    private void end(List<LocalMember> members, String result, String... signals)
+            throws IOException, InterruptedException {
         for (LocalMember member : members) {
             for (String signal : signals) {
                 member.signal(signal);
@@ -83,9 +93,12 @@ final class MemberProcesses {
             // The sockets of a killed process may outlive its first thread for a moment.
             boolean wasRunning = member.isRunning();
             if (!ClusterCalls.await(END_TIMEOUT, () -> !member.isRunning())) {
-                throw new IllegalStateException(member.name() + " does not end; 'pharos cluster kill " + member.name() + "' ends it");
+                throw new IllegalStateException(
+                        member.name() + " does not end; 'pharos cluster kill " + member.name() + "' ends it");
             }
-            ClusterCalls.await(Duration.ofSeconds(wasRunning ? 2 : 0), () -> member.ports().stream().allMatch(LocalMember::isFree));
+            ClusterCalls.await(
+                    Duration.ofSeconds(wasRunning ? 2 : 0),
+                    () -> member.ports().stream().allMatch(LocalMember::isFree));
             out.accept(member.name() + result);
         }
     }

@@ -1,5 +1,7 @@
 package dev.pharos.cli.runtime;
 
+import dev.pharos.cli.arguments.ParsedArguments;
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
@@ -7,8 +9,6 @@ import dev.pharos.client.channel.Credentials;
 import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.channel.TlsOptions.Verification;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.cli.arguments.ParsedArguments;
-import dev.pharos.cli.text.ByteText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,8 @@
 package dev.pharos.cli.runtime;
 
-import dev.pharos.cli.arguments.ParsedArguments;
-
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.Flag.ValueType;
+import dev.pharos.cli.arguments.ParsedArguments;
 import java.util.List;
 import java.util.Locale;
 
@@ -57,18 +56,20 @@ public final class CommonFlags {
                     .withShorthand('w'));
 
     /** The output format of the commands of {@code pharos}. */
-public static final Flag OUTPUT = Flag.string("output", "table", "output format: table, json").withShorthand('o');
+    public static final Flag OUTPUT =
+            Flag.string("output", "table", "output format: table, json").withShorthand('o');
 
-private CommonFlags() {}
+    private CommonFlags() {}
 
-/** @throws ExitException if {@link #OUTPUT} names an unknown format */
-public static boolean isJsonOutput(ParsedArguments arguments) {
-  String format = arguments.string(OUTPUT.name());
-  if (!format.equals("table") && !format.equals("json")) {
-     throw new ExitException(ExitCode.BAD_FEATURE, "unsupported output format " + format + "; use table or json");
-  }
-  return format.equals("json");
-}
+    /** @throws ExitException if {@link #OUTPUT} names an unknown format */
+    public static boolean isJsonOutput(ParsedArguments arguments) {
+        String format = arguments.string(OUTPUT.name());
+        if (!format.equals("table") && !format.equals("json")) {
+            throw new ExitException(
+                    ExitCode.BAD_FEATURE, "unsupported output format " + format + "; use table or json");
+        }
+        return format.equals("json");
+    }
 
     private static Flag enabledByDefault(String name, String summary) {
         return new Flag(name, Flag.NO_SHORTHAND, ValueType.BOOL, "true", summary);

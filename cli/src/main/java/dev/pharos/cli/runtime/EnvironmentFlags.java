@@ -1,11 +1,10 @@
 package dev.pharos.cli.runtime;
 
-import dev.pharos.client.ConnectionFlags;
-
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.arguments.UsageException;
 import dev.pharos.cli.output.OutputBuffer;
+import dev.pharos.client.ConnectionFlags;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -43,9 +42,10 @@ final class EnvironmentFlags {
                 throw ExitException.silent(ExitCode.ERROR.number());
             }
             if (ConnectionFlags.contradicts(flag.name(), arguments.values())) {
- continue;
-}
-try { flag.check(value);
+                continue;
+            }
+            try {
+                flag.check(value);
                 values.put(flag.name(), value);
             } catch (UsageException wrong) {
                 // etcdctl silently ignores invalid values. This program ignores them, too, but prints a warning.

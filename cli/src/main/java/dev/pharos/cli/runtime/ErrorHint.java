@@ -1,8 +1,8 @@
 package dev.pharos.cli.runtime;
 
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Map;
 
@@ -46,17 +46,21 @@ public final class ErrorHint {
             return PREFIX + "unless another password is given, it is read from " + arguments.string("password-file");
         }
         return failure.isTimeout() ? "" : of(failure);
-}
+    }
 
-/** The hint for a call that has reached no member, or that needs a user; empty for other failures. */
-public static String of(CallFailedException failure) {
-  if (failure.isTimeout()) {
-     return PREFIX + connectionHint(failure.endpointFailures().isEmpty() ? "no member has answered in time" : failure.endpointFailures());
-  }
-  return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
-}
+    /** The hint for a call that has reached no member, or that needs a user; empty for other failures. */
+    public static String of(CallFailedException failure) {
+        if (failure.isTimeout()) {
+            return PREFIX
+                    + connectionHint(
+                            failure.endpointFailures().isEmpty()
+                                    ? "no member has answered in time"
+                                    : failure.endpointFailures());
+        }
+        return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
+    }
 
-private static String connectionHint(String circumstances) {
+    private static String connectionHint(String circumstances) {
         String text = ByteText.ofUnicode(circumstances);
         for (Map.Entry<String, String> flag : OPTIONS_TO_FLAGS.entrySet()) {
             text = text.replace(flag.getKey(), flag.getValue());

@@ -1,7 +1,7 @@
 package dev.pharos.cli.runtime;
 
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.GoStatusText;
 

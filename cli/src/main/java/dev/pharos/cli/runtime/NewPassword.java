@@ -1,13 +1,13 @@
 package dev.pharos.cli.runtime;
 
 import dev.pharos.cli.text.ByteText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
 
 /** Creates passwords for users that programs log in with. */
 public final class NewPassword {
@@ -29,10 +29,15 @@ public final class NewPassword {
     public static String inFile(Path file) {
         try {
             if (!Files.exists(file)) {
-                Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
                 Files.writeString(file, random() + "\n", StandardOpenOption.SYNC);
             }
-            return Files.readString(file).lines().findFirst().filter(line -> !line.isEmpty()).orElseThrow(() -> new IOException("it has no password in its first line"));
+            return Files.readString(file)
+                    .lines()
+                    .findFirst()
+                    .filter(line -> !line.isEmpty())
+                    .orElseThrow(() -> new IOException("it has no password in its first line"));
         } catch (IOException failure) {
             throw ExitException.error(ByteText.ofUnicode("cannot use " + file + " for the password: " + failure));
         }

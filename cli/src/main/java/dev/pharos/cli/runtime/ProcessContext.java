@@ -1,14 +1,13 @@
 package dev.pharos.cli.runtime;
 
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-
 import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +18,13 @@ import java.util.Set;
  * @param terminals the standard streams that are connected to a terminal
  * @param slowdown how many times longer than on an idle machine the process needs; default timeouts grow by this factor
  */
-public record ProcessContext(InputStream in, OutputStream out, OutputStream err, Map<String, String> environment, Set<Stream> terminals, int slowdown) {
+public record ProcessContext(
+        InputStream in,
+        OutputStream out,
+        OutputStream err,
+        Map<String, String> environment,
+        Set<Stream> terminals,
+        int slowdown) {
     /** A standard stream of the process. */
     public enum Stream {
         IN(0),
@@ -34,18 +39,23 @@ public record ProcessContext(InputStream in, OutputStream out, OutputStream err,
     }
 
     private static final String TERMINALS = "pharos.terminals";
-private static final int MAX_SLOWDOWN = 12;
+    private static final int MAX_SLOWDOWN = 12;
 
     public ProcessContext {
         environment = Map.copyOf(environment);
         terminals = Set.copyOf(terminals);
     }
 
-    public ProcessContext(InputStream in, OutputStream out, OutputStream err, Map<String, String> environment, Set<Stream> terminals) {
- this(in, out, err, environment, terminals, 1);
-}
+    public ProcessContext(
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            Map<String, String> environment,
+            Set<Stream> terminals) {
+        this(in, out, err, environment, terminals, 1);
+    }
 
-/** The context of this JVM. The launcher reports terminals, because Java can't check single streams. */
+    /** The context of this JVM. The launcher reports terminals, because Java can't check single streams. */
     public static ProcessContext ofThisProcess() {
         return new ProcessContext(
                 // On JDK 17, FileInputStream.readAllBytes seeks, which fails on a pipe (JDK-8272369).
@@ -53,7 +63,8 @@ private static final int MAX_SLOWDOWN = 12;
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
                 RawProcessArguments.environment(),
-                readTerminals(), readSlowdown());
+                readTerminals(),
+                readSlowdown());
     }
 
     private static Set<Stream> readTerminals() {
@@ -67,16 +78,16 @@ private static final int MAX_SLOWDOWN = 12;
         return terminals;
     }
 
-/**
- * A cold JVM needs about a second of processor time for its first call with TLS. If it has to wait for a processor most of the time, it would miss timeouts that suit etcd's tools.
- * Linux counts how long this thread has run, and how long it has waited to run.
- */
-private static int readSlowdown() {
-  try (InputStream in = new FileInputStream("/proc/thread-self/schedstat")) {
-    String[] nanos = new String(in.readNBytes(100), StandardCharsets.US_ASCII).split(" ", -1);
-    return (int) Math.min(MAX_SLOWDOWN, 1 + Long.parseLong(nanos[1]) / Math.max(1, Long.parseLong(nanos[0])));
-  } catch (IOException unknown) {
-    return 1;
-  }
-}
+    /**
+     * A cold JVM needs about a second of processor time for its first call with TLS. If it has to wait for a processor most of the time, it would miss timeouts that suit etcd's tools.
+     * Linux counts how long this thread has run, and how long it has waited to run.
+     */
+    private static int readSlowdown() {
+        try (InputStream in = new FileInputStream("/proc/thread-self/schedstat")) {
+            String[] nanos = new String(in.readNBytes(100), StandardCharsets.US_ASCII).split(" ", -1);
+            return (int) Math.min(MAX_SLOWDOWN, 1 + Long.parseLong(nanos[1]) / Math.max(1, Long.parseLong(nanos[0])));
+        } catch (IOException unknown) {
+            return 1;
+        }
+    }
 }

@@ -1,10 +1,5 @@
 package dev.pharos.cli.runtime;
 
-import java.util.Map;
-
-import dev.pharos.client.Client;
-import dev.pharos.client.channel.RpcRequest;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.output.ByteDisplay;
@@ -13,10 +8,14 @@ import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.output.ResponseFormat;
 import dev.pharos.cli.output.ResponseFormats;
 import dev.pharos.cli.runtime.ProcessContext.Stream;
+import dev.pharos.client.Client;
+import dev.pharos.client.channel.RpcRequest;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -90,7 +89,8 @@ public final class RunningCommand implements AutoCloseable {
     private ParsedArguments withEnvironment() {
         if (!isEnvironmentRead) {
             isEnvironmentRead = true;
-            arguments = EnvironmentFlags.apply(arguments, processContext.environment(), err).withFallbacks(defaultTimeouts());
+            arguments = EnvironmentFlags.apply(arguments, processContext.environment(), err)
+                    .withFallbacks(defaultTimeouts());
             if (arguments.isTrue("debug")) {
                 CommonFlags.FLAGS.forEach(flag -> err.line(setting(flag)));
             }
@@ -99,12 +99,12 @@ public final class RunningCommand implements AutoCloseable {
     }
 
     /** The values of the flags for timeouts that suit this machine, if they are not set. */
-public Map<String, String> defaultTimeouts() {
-  int slowdown = processContext.slowdown();
-  return Map.of("dial-timeout", 2 * slowdown + "s", "command-timeout", 5 * slowdown + "s");
-}
+    public Map<String, String> defaultTimeouts() {
+        int slowdown = processContext.slowdown();
+        return Map.of("dial-timeout", 2 * slowdown + "s", "command-timeout", 5 * slowdown + "s");
+    }
 
-private String setting(Flag flag) {
+    private String setting(Flag flag) {
         boolean isSecret = flag.name().equals("password") || flag.name().equals("auth-jwt-token");
         String value = isSecret && !arguments.string(flag.name()).isEmpty() ? "***" : arguments.string(flag.name());
         return CommonFlags.variable(flag.name()) + "="

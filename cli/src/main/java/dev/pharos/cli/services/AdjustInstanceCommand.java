@@ -1,13 +1,13 @@
 package dev.pharos.cli.services;
 
-import dev.pharos.discovery.model.InstanceOverride;
-import dev.pharos.discovery.model.InstanceStatus;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
-import dev.pharos.cli.services.registry.InstanceRecord;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.services.registry.InstanceRecord;
+import dev.pharos.discovery.model.InstanceOverride;
+import dev.pharos.discovery.model.InstanceStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

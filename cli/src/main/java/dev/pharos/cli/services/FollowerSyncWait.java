@@ -1,8 +1,8 @@
 package dev.pharos.cli.services;
 
-import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.text.ByteText;
 import java.time.Duration;
 

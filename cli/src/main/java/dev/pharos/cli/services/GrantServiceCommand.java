@@ -1,40 +1,41 @@
 package dev.pharos.cli.services;
 
 import static dev.pharos.cli.runtime.RunningCommand.getResponse;
-import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.value.Bytes;
-import java.util.concurrent.CompletableFuture;
-import dev.pharos.cli.runtime.Command;
-import dev.pharos.cli.output.AlignedColumns;
-import dev.pharos.wire.value.KeyRange;
-import java.util.Locale;
-import dev.pharos.cli.arguments.CommandSyntax;
-import dev.pharos.discovery.model.DiscoveryKeys;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
-import java.time.Duration;
-import java.util.TreeMap;
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthStatusRequest;
-import dev.pharos.cli.runtime.NewPassword;
-import com.google.gson.JsonObject;
-import java.util.ArrayList;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
-import dev.pharos.cli.text.ByteText;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
-import dev.pharos.wire.proto.authpb.Permission;
-import java.util.List;
-import dev.pharos.cli.runtime.RawProcessArguments;
-import dev.pharos.client.rpc.AuthRpc;
-import dev.pharos.wire.proto.authpb.UserAddOptions;
-import java.util.Map;
+
 import com.google.gson.JsonElement;
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetRequest;
+import com.google.gson.JsonObject;
+import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGetRequest;
-import dev.pharos.cli.runtime.RunningCommand;
-import java.util.Optional;
+import dev.pharos.cli.output.AlignedColumns;
+import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.NewPassword;
+import dev.pharos.cli.runtime.RawProcessArguments;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.authpb.Permission;
+import dev.pharos.wire.proto.authpb.UserAddOptions;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthStatusRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGetRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code grant}: creates the user and the role of a service. It only adds, so it can be repeated. */
 public final class GrantServiceCommand implements Command {
@@ -42,14 +43,19 @@ public final class GrantServiceCommand implements Command {
 
     @Override
     public CommandSyntax syntax() {
-        return new CommandSyntax("grant", "SERVICE [--calls OTHER...]",
-            "Creates the user and the role of a service, with the narrowest grants\n"
-            + "The user may register the service and call the others. It needs root. Repeat it to add grants.",
-            Flag.strings("calls", "", "services that it calls"),
-            Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
-            Flag.strings("reads", "", "prefixes that it may read, such as config/orders/"),
-            Flag.string(PASSWORD_FILE, "", "file with its password, created if it is missing; by default one is printed"),
-            Flag.bool("no-password", "it logs in only with a certificate that has its name as CN"));
+        return new CommandSyntax(
+                "grant",
+                "SERVICE [--calls OTHER...]",
+                "Creates the user and the role of a service, with the narrowest grants\n"
+                        + "The user may register the service and call the others. It needs root. Repeat it to add grants.",
+                Flag.strings("calls", "", "services that it calls"),
+                Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
+                Flag.strings("reads", "", "prefixes that it may read, such as config/orders/"),
+                Flag.string(
+                        PASSWORD_FILE,
+                        "",
+                        "file with its password, created if it is missing; by default one is printed"),
+                Flag.bool("no-password", "it logs in only with a certificate that has its name as CN"));
     }
 
     @Override
@@ -59,7 +65,8 @@ public final class GrantServiceCommand implements Command {
         String name = positional.get(0);
         calls.addAll(positional.subList(1, positional.size()));
         if (name.equals("root")) {
-            throw ExitException.badArguments("the user and the role root may do everything; give the service another name");
+            throw ExitException.badArguments(
+                    "the user and the role root may do everything; give the service another name");
         }
         if (command.arguments().isTrue("no-password") && command.arguments().isSet(PASSWORD_FILE)) {
             throw ExitException.badArguments("--no-password and --" + PASSWORD_FILE + " exclude each other");
@@ -70,7 +77,8 @@ public final class GrantServiceCommand implements Command {
             List<Permission> permissions = createRole(auth, name, grants, context.timeout());
             Optional<String> password = createUser(command, context, name);
             context.print(() -> text(name, permissions, password), () -> json(name, permissions, password));
-            if (!getResponse(auth.status(AuthStatusRequest.getDefaultInstance(), context.timeout())).getEnabled()) {
+            if (!getResponse(auth.status(AuthStatusRequest.getDefaultInstance(), context.timeout()))
+                    .getEnabled()) {
                 context.warn("authentication is off, so everybody may do everything; see docs/operate/security.md");
             }
         }
@@ -86,7 +94,8 @@ public final class GrantServiceCommand implements Command {
     }
 
     /** Returns the type of permission for each prefix. */
-    private static Map<String, Permission.Type> grants(RunningCommand command, DiscoveryKeys keys, String name, List<String> calls) {
+    private static Map<String, Permission.Type> grants(
+            RunningCommand command, DiscoveryKeys keys, String name, List<String> calls) {
         Map<String, Permission.Type> grants = new TreeMap<>();
         grants.put(keys.servicePrefix(name), Permission.Type.READ);
         grants.put(keys.consumerAckPrefix(name), Permission.Type.READ);
@@ -99,39 +108,64 @@ public final class GrantServiceCommand implements Command {
     }
 
     /** Returns all permissions of the role. */
-    private static List<Permission> createRole(AuthRpc auth, String name, Map<String, Permission.Type> grants, Duration timeout) throws InterruptedException {
+    private static List<Permission> createRole(
+            AuthRpc auth, String name, Map<String, Permission.Type> grants, Duration timeout)
+            throws InterruptedException {
         succeeds(auth.addRole(AuthRoleAddRequest.newBuilder().setName(name).build(), timeout), EtcdError.ROLE_EXISTS);
         AuthRoleGetRequest role = AuthRoleGetRequest.newBuilder().setRole(name).build();
         List<Permission> before = getResponse(auth.role(role, timeout)).getPermList();
         for (Map.Entry<String, Permission.Type> grant : grants.entrySet()) {
             KeyRange range = KeyRange.prefix(Bytes.fromUtf8(grant.getKey()));
-            Permission wanted = Permission.newBuilder().setPermType(grant.getValue()).setKey(range.key().toByteString()).setRangeEnd(range.rangeEnd().toByteString()).build();
+            Permission wanted = Permission.newBuilder()
+                    .setPermType(grant.getValue())
+                    .setKey(range.key().toByteString())
+                    .setRangeEnd(range.rangeEnd().toByteString())
+                    .build();
             // A grant replaces the one for the same keys, and each change makes all JWTs invalid.
-            if (!before.contains(wanted) && !before.contains(wanted.toBuilder().setPermType(Permission.Type.READWRITE).build())) {
-                getResponse(auth.grantPermission(AuthRoleGrantPermissionRequest.newBuilder().setName(name).setPerm(wanted).build(), timeout));
+            if (!before.contains(wanted)
+                    && !before.contains(wanted.toBuilder()
+                            .setPermType(Permission.Type.READWRITE)
+                            .build())) {
+                getResponse(auth.grantPermission(
+                        AuthRoleGrantPermissionRequest.newBuilder()
+                                .setName(name)
+                                .setPerm(wanted)
+                                .build(),
+                        timeout));
             }
         }
         return getResponse(auth.role(role, timeout)).getPermList();
     }
 
     /** Returns the password, if the user is new and nobody else knows it. A user that exists keeps its password. */
-    private static Optional<String> createUser(RunningCommand command, ServicesContext context, String name) throws InterruptedException {
+    private static Optional<String> createUser(RunningCommand command, ServicesContext context, String name)
+            throws InterruptedException {
         AuthRpc auth = context.client().rpc().auth();
         Optional<String> shown = Optional.empty();
-        if (succeeds(auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), context.timeout()), EtcdError.USER_NOT_FOUND)) {
-            context.warn("the user " + name + " exists, and keeps its password; to change it: etcdctl user passwd " + name);
+        if (succeeds(
+                auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), context.timeout()),
+                EtcdError.USER_NOT_FOUND)) {
+            context.warn(
+                    "the user " + name + " exists, and keeps its password; to change it: etcdctl user passwd " + name);
         } else {
             AuthUserAddRequest.Builder user = AuthUserAddRequest.newBuilder().setName(name);
             Optional<String> file = command.arguments().optionalString(PASSWORD_FILE);
             if (command.arguments().isTrue("no-password")) {
                 user.setOptions(UserAddOptions.newBuilder().setNoPassword(true));
             } else {
-                user.setPassword(file.map(RawProcessArguments::path).map(NewPassword::inFile).orElseGet(NewPassword::random));
+                user.setPassword(file.map(RawProcessArguments::path)
+                        .map(NewPassword::inFile)
+                        .orElseGet(NewPassword::random));
                 shown = Optional.of(user.getPassword()).filter(password -> file.isEmpty());
             }
             getResponse(auth.addUser(user.build(), context.timeout()));
         }
-        getResponse(auth.grantRole(AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build(), context.timeout()));
+        getResponse(auth.grantRole(
+                AuthUserGrantRoleRequest.newBuilder()
+                        .setUser(name)
+                        .setRole(name)
+                        .build(),
+                context.timeout()));
         return shown;
     }
 
@@ -150,9 +184,11 @@ public final class GrantServiceCommand implements Command {
 
     private static String text(String name, List<Permission> permissions, Optional<String> password) {
         AlignedColumns rows = AlignedColumns.indented();
-        permissions.forEach(permission -> rows.row(type(permission), permission.getKey().toStringUtf8()));
+        permissions.forEach(
+                permission -> rows.row(type(permission), permission.getKey().toStringUtf8()));
         return "The user " + name + " has the role " + name + ", which may:\n" + rows
-            + password.map(secret -> "Its password is shown only now: " + secret + "\n").orElse("");
+                + password.map(secret -> "Its password is shown only now: " + secret + "\n")
+                        .orElse("");
     }
 
     private static JsonElement json(String name, List<Permission> permissions, Optional<String> password) {

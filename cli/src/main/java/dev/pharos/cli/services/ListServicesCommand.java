@@ -1,13 +1,13 @@
 package dev.pharos.cli.services;
 
 import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.output.InstanceFormatter;
 import dev.pharos.cli.services.output.RegistryJson;
 import dev.pharos.cli.services.output.ServiceFormatter;
 import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.services.registry.ServiceRecord;
-import dev.pharos.cli.runtime.Command;
-import dev.pharos.cli.runtime.RunningCommand;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

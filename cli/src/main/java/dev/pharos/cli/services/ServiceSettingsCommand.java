@@ -1,13 +1,13 @@
 package dev.pharos.cli.services;
 
-import dev.pharos.discovery.model.ServiceSettings;
 import dev.pharos.cli.arguments.CommandSyntax;
-import dev.pharos.cli.services.output.RegistryJson;
-import dev.pharos.cli.services.output.ServiceFormatter;
-import dev.pharos.cli.services.registry.ServiceRecord;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.services.output.RegistryJson;
+import dev.pharos.cli.services.output.ServiceFormatter;
+import dev.pharos.cli.services.registry.ServiceRecord;
+import dev.pharos.discovery.model.ServiceSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,40 +1,45 @@
 package dev.pharos.cli.services;
 
-import dev.pharos.cli.runtime.PasswordPrompt;
-import dev.pharos.client.ConnectionFlags;
-import java.util.stream.Stream;
-import dev.pharos.cli.runtime.CommonFlags;
-import java.util.HashMap;
-
 import com.google.gson.JsonElement;
-import dev.pharos.client.Client;
-import dev.pharos.discovery.admin.DiscoveryAdmin;
-import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.runtime.CommonFlags;
+import dev.pharos.cli.runtime.ExitCode;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.PasswordPrompt;
+import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.services.registry.InstanceRecord;
 import dev.pharos.cli.services.registry.RegistryReader;
 import dev.pharos.cli.services.registry.ServiceRecord;
-import dev.pharos.cli.runtime.ExitCode;
-import dev.pharos.cli.runtime.ExitException;
-import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.Client;
+import dev.pharos.client.ConnectionFlags;
+import dev.pharos.discovery.admin.DiscoveryAdmin;
+import dev.pharos.discovery.model.DiscoveryKeys;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the commands share: the client, the registry and the output. To be closed by the command. */
 public final class ServicesContext implements AutoCloseable {
     /** The flags of all commands. */
-public static final List<Flag> FLAGS = Stream.concat(
-   Stream.of(Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry"), CommonFlags.OUTPUT),
-   ConnectionFlags.ALL.stream().map(flag -> flag.label().isEmpty() ? Flag.bool(flag.name(), flag.description()) : Flag.string(flag.name(), "", flag.description()))).toList();
+    public static final List<Flag> FLAGS = Stream.concat(
+                    Stream.of(
+                            Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry"),
+                            CommonFlags.OUTPUT),
+                    ConnectionFlags.ALL.stream()
+                            .map(flag -> flag.label().isEmpty()
+                                    ? Flag.bool(flag.name(), flag.description())
+                                    : Flag.string(flag.name(), "", flag.description())))
+            .toList();
 
-private static final int MAX_LISTED_IDS = 10;
+    private static final int MAX_LISTED_IDS = 10;
 
     private final RunningCommand command;
     private final DiscoveryKeys keys;
@@ -43,41 +48,45 @@ private static final int MAX_LISTED_IDS = 10;
 
     private final Duration timeout;
 
-private ServicesContext(RunningCommand command) {
-  this.command = command;
-  this.isJson = CommonFlags.isJsonOutput(command.arguments());
-  this.keys = new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder")));
-  ConnectionFlags flags = connectionFlags(command);
-  this.timeout = flags.duration("command-timeout").orElseThrow();
-  this.client = flags.builder().build();
-}
+    private ServicesContext(RunningCommand command) {
+        this.command = command;
+        this.isJson = CommonFlags.isJsonOutput(command.arguments());
+        this.keys = new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder")));
+        ConnectionFlags flags = connectionFlags(command);
+        this.timeout = flags.duration("command-timeout").orElseThrow();
+        this.client = flags.builder().build();
+    }
 
-/**
- * Checks the flags. It connects and logs in on first use, so no server has to be available yet.
- *
- * @throws IllegalArgumentException if a flag is invalid
- */
-public static ServicesContext open(RunningCommand command) {
-  return new ServicesContext(command);
-}
+    /**
+     * Checks the flags. It connects and logs in on first use, so no server has to be available yet.
+     *
+     * @throws IllegalArgumentException if a flag is invalid
+     */
+    public static ServicesContext open(RunningCommand command) {
+        return new ServicesContext(command);
+    }
 
-private static ConnectionFlags connectionFlags(RunningCommand command) {
-  ConnectionFlags flags = ConnectionFlags.of(toUnicode(command.arguments().values()), toUnicode(command.processContext().environment()));
-  for (Map.Entry<String, String> timeout : command.defaultTimeouts().entrySet()) {
-     if (flags.duration(timeout.getKey()).isEmpty()) {
-        flags = flags.with(timeout.getKey(), timeout.getValue());
-     }
-  }
-  return flags.lacksPassword() ? flags.with("password", ByteText.toUnicode(PasswordPrompt.ask(command, "Password: "))) : flags;
-}
+    private static ConnectionFlags connectionFlags(RunningCommand command) {
+        ConnectionFlags flags = ConnectionFlags.of(
+                toUnicode(command.arguments().values()),
+                toUnicode(command.processContext().environment()));
+        for (Map.Entry<String, String> timeout : command.defaultTimeouts().entrySet()) {
+            if (flags.duration(timeout.getKey()).isEmpty()) {
+                flags = flags.with(timeout.getKey(), timeout.getValue());
+            }
+        }
+        return flags.lacksPassword()
+                ? flags.with("password", ByteText.toUnicode(PasswordPrompt.ask(command, "Password: ")))
+                : flags;
+    }
 
-private static Map<String, String> toUnicode(Map<String, String> bytes) {
-  Map<String, String> texts = new HashMap<>(bytes);
-  texts.replaceAll((name, value) -> ByteText.toUnicode(value));
-  return texts;
-}
+    private static Map<String, String> toUnicode(Map<String, String> bytes) {
+        Map<String, String> texts = new HashMap<>(bytes);
+        texts.replaceAll((name, value) -> ByteText.toUnicode(value));
+        return texts;
+    }
 
-/**
+    /**
      * The positional arguments as ordinary text.
      *
      * @throws ExitException if there are too few or too many
@@ -113,7 +122,9 @@ private static Map<String, String> toUnicode(Map<String, String> bytes) {
                 client.kv().withTimeout(timeout()), client.leases().withTimeout(timeout()), keys);
     }
 
-    Duration timeout() { return timeout; }
+    Duration timeout() {
+        return timeout;
+    }
 
     /**
      * Reads a service.

@@ -2,6 +2,8 @@ package dev.pharos.cli.services;
 
 import com.google.gson.JsonObject;
 import dev.pharos.cli.arguments.CommandSyntax;
+import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.output.InstanceFormatter;
 import dev.pharos.cli.services.output.RegistryJson;
 import dev.pharos.cli.services.output.ServiceFormatter;
@@ -9,8 +11,6 @@ import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.services.registry.InstanceRecord;
 import dev.pharos.cli.services.registry.RegistryReader;
 import dev.pharos.cli.services.registry.ServiceRecord;
-import dev.pharos.cli.runtime.Command;
-import dev.pharos.cli.runtime.RunningCommand;
 import java.time.Instant;
 import java.util.List;
 

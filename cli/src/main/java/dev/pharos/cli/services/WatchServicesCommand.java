@@ -1,15 +1,15 @@
 package dev.pharos.cli.services;
 
 import com.google.gson.JsonObject;
-import dev.pharos.discovery.catalog.CatalogUpdate;
-import dev.pharos.discovery.catalog.SelfPreservationOptions;
-import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.cli.arguments.CommandSyntax;
-import dev.pharos.cli.services.output.InstanceChange;
-import dev.pharos.cli.services.output.SettingsChange;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.ShutdownSignals;
+import dev.pharos.cli.services.output.InstanceChange;
+import dev.pharos.cli.services.output.SettingsChange;
+import dev.pharos.discovery.catalog.CatalogUpdate;
+import dev.pharos.discovery.catalog.SelfPreservationOptions;
+import dev.pharos.discovery.catalog.ServiceCatalog;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;

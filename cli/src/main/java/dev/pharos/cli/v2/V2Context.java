@@ -1,6 +1,5 @@
 package dev.pharos.cli.v2;
 
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.output.OutputBuffer;
 import dev.pharos.cli.runtime.CommonFlags;
@@ -12,6 +11,7 @@ import dev.pharos.cli.runtime.SrvEndpointDiscovery;
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
+import dev.pharos.client.channel.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

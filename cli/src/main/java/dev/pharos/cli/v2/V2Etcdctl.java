@@ -1,5 +1,4 @@
 package dev.pharos.cli.v2;
-import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
@@ -9,6 +8,7 @@ import dev.pharos.cli.output.OutputBuffer;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.wire.BuildInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +81,10 @@ public final class V2Etcdctl {
             return V2ExitCode.ERROR.number();
         }
         if (parsed.isTrue("version")) {
-            out.line("etcdctl version: " + RELEASE).line("API version: 2").line(BuildInfo.current().line()).flush();
+            out.line("etcdctl version: " + RELEASE)
+                    .line("API version: 2")
+                    .line(BuildInfo.current().line())
+                    .flush();
         } else if (command.isEmpty() || isHelp(first) || parsed.isTrue("help")) {
             out.print(V2Syntax.page(path)).flush();
         } else {

@@ -1,6 +1,6 @@
 package dev.pharos.cli.etcdutl;
-import dev.pharos.wire.BuildInfo;
 
+import dev.pharos.wire.BuildInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,12 @@ record EtcdutlTranscript(List<CommandOutput> steps) {
                 LOG_LINE.matcher(ENGINE_LINE.matcher(run.err()).replaceAll("")).replaceAll("$1 ");
         err.lines()
                 .forEach(line -> text.append(line.isEmpty() ? "!" : "! " + line).append('\n'));
-        return text.append("= ").append(run.status()).append('\n').toString().replace(folder + "/", "").replace(BuildInfo.current().line(), "Pharos Version: {V}");
+        return text.append("= ")
+                .append(run.status())
+                .append('\n')
+                .toString()
+                .replace(folder + "/", "")
+                .replace(BuildInfo.current().line(), "Pharos Version: {V}");
     }
 
     String text() {

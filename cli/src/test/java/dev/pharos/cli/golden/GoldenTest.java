@@ -3,10 +3,10 @@ package dev.pharos.cli.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.cli.golden.GoldenTranscript.Action;
 import dev.pharos.client.Client;
 import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.channel.TlsOptions.Verification;
-import dev.pharos.cli.golden.GoldenTranscript.Action;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.tls.TestCertificate;

@@ -1,9 +1,8 @@
 package dev.pharos.cli.launch;
 
-import com.google.gson.JsonParser;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import dev.pharos.cli.launch.ClusterShell.Row;
 import dev.pharos.cli.launch.Launcher.Ended;
 import java.io.IOException;
@@ -44,10 +43,10 @@ class ClusterCommandTest {
             Assumptions.assumeTrue(shell.shell("hash curl").exitCode() == 0, "needs curl");
             done(shell.run("start", "--secure", "1"));
             done(shell.run("add"));
-done(shell.run("add", "--learner"));
+            done(shell.run("add", "--learner"));
 
             assertThat(shell.status()).extracting(Row::role).containsExactlyInAnyOrder("leader", "follower", "learner");
-done(shell.run("promote", "m3"));
+            done(shell.run("promote", "m3"));
             Ended calls = done(shell.shell("""
                     . pharos-cluster/env
                     post() { curl -s --noproxy '*' --cacert "$ETCDCTL_CACERT" "${ETCDCTL_ENDPOINTS##*,}$1" -d "$2"; }
@@ -65,8 +64,11 @@ done(shell.run("promote", "m3"));
             List<Row> rows = shell.status();
             assertThat(rows).extracting(Row::name).containsExactly("m1", "m2", "m3");
             assertThat(rows).extracting(Row::health).containsOnly("ok");
-assertThat(JsonParser.parseString(shell.run("status", "-o", "json").out()).getAsJsonArray()).extracting(row -> row.getAsJsonObject().get("pid").getAsString()).isEqualTo(rows.stream().map(Row::pid).toList());
-assertThat(rows).extracting(Row::role).containsExactlyInAnyOrder("leader", "follower", "follower");
+            assertThat(JsonParser.parseString(shell.run("status", "-o", "json").out())
+                            .getAsJsonArray())
+                    .extracting(row -> row.getAsJsonObject().get("pid").getAsString())
+                    .isEqualTo(rows.stream().map(Row::pid).toList());
+            assertThat(rows).extracting(Row::role).containsExactlyInAnyOrder("leader", "follower", "follower");
             assertThat(rows).extracting(Row::id).doesNotHaveDuplicates().allMatch(id -> id.matches("[0-9a-f]+"));
             shell.ask("m1", "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}");
 
@@ -82,8 +84,7 @@ assertThat(rows).extracting(Row::role).containsExactlyInAnyOrder("leader", "foll
             assertThat(rows).noneMatch(row -> ClusterShell.runs(row.pid()));
 
             done(shell.run("start"));
-            assertThat(shell.ask("m3", "/v3/kv/range", "{\"key\":\"YQ==\"}"))
-                    .contains("\"Yg==\"");
+            assertThat(shell.ask("m3", "/v3/kv/range", "{\"key\":\"YQ==\"}")).contains("\"Yg==\"");
             assertThat(shell.status())
                     .extracting(Row::clients)
                     .isEqualTo(rows.stream().map(Row::clients).toList());
@@ -95,7 +96,7 @@ assertThat(rows).extracting(Row::role).containsExactlyInAnyOrder("leader", "foll
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "3"));
             done(shell.run("pause", "m1"));
-            assertThat(shell.row("m1").health()).isEqualTo("frozen");
+            assertThat(shell.awaitLeader().get(0).health()).isEqualTo("frozen");
             shell.ask("m2", "/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}");
             Ended frozen = shell.run("start", "m1");
             assertThat(frozen.exitCode()).isEqualTo(1);
@@ -108,12 +109,12 @@ assertThat(rows).extracting(Row::role).containsExactlyInAnyOrder("leader", "foll
             assertThat(shell.row("m2").health()).isEqualTo("stopped");
             assertThat(ClusterShell.runs(dead)).isFalse();
             done(shell.run("start", "m2"));
-            assertThat(shell.ask("m2", "/v3/kv/range", "{\"key\":\"YQ==\"}"))
-                    .contains("\"Yg==\"");
+            shell.awaitLeader();
+            assertThat(shell.ask("m2", "/v3/kv/range", "{\"key\":\"YQ==\"}")).contains("\"Yg==\"");
 
             List<String> before = shell.status().stream().map(Row::pid).toList();
             done(shell.run("restart"));
-            assertThat(shell.status()).extracting(Row::health).containsOnly("ok");
+            assertThat(shell.awaitLeader()).extracting(Row::health).containsOnly("ok");
             assertThat(shell.status()).extracting(Row::pid).doesNotContainAnyElementsOf(before);
             done(shell.run("pause", "m3"));
             done(shell.run("stop"));
@@ -123,36 +124,39 @@ assertThat(rows).extracting(Row::role).containsExactlyInAnyOrder("leader", "foll
     @Test
     void a_wrong_command_line_says_what_is_wrong_and_does_nothing() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
-            for (String line : List.of("begin", "start 8", "start 0", "--port x status", "stop --nothing", "join there", "kill")) {
-  Ended ended = shell.run(line.split(" "));
-  assertThat(ended.exitCode()).as(line).isEqualTo(128);
-  assertThat(ended.err()).as(line).startsWith("Error: ");
-  assertThat(ended.out()).as(line).isEmpty();
-}
-Path none = folder.resolve("none");
-for (String line : List.of("status", "stop", "kill m1", "add", "alone m1")) {
-  Ended ended = shell.run(("--dir " + none + " " + line).split(" "));
-  assertThat(ended.exitCode()).as(line).isEqualTo(1);
-  assertThat(ended.err()).as(line).startsWith("Error: there is no cluster in " + none);
-}
-assertThat(none).doesNotExist();
-assertThat(done(shell.run("--help")).out()).contains("pharos cluster COMMAND", "replace");
-}
-}
+            for (String line :
+                    List.of("begin", "start 8", "start 0", "--port x status", "stop --nothing", "join there", "kill")) {
+                Ended ended = shell.run(line.split(" "));
+                assertThat(ended.exitCode()).as(line).isEqualTo(128);
+                assertThat(ended.err()).as(line).startsWith("Error: ");
+                assertThat(ended.out()).as(line).isEmpty();
+            }
+            Path none = folder.resolve("none");
+            for (String line : List.of("status", "stop", "kill m1", "add", "alone m1")) {
+                Ended ended = shell.run(("--dir " + none + " " + line).split(" "));
+                assertThat(ended.exitCode()).as(line).isEqualTo(1);
+                assertThat(ended.err()).as(line).startsWith("Error: there is no cluster in " + none);
+            }
+            assertThat(none).doesNotExist();
+            assertThat(done(shell.run("--help")).out()).contains("pharos cluster COMMAND", "replace");
+        }
+    }
 
-@Test
-void the_help_leads_to_a_drained_instance() throws Exception {
-  String help = Files.readString(Launcher.SCRIPT.resolveSibling("libexec/help"));
-  // A user sees the registration before going on.
-  String lines = help.substring(help.indexOf("Try it:\n") + "Try it:\n".length())
-     .replace("pharos services list orders", "until pharos services list orders; do kill -0 $!; done");
-  try (ClusterShell shell = ClusterShell.in(folder)) {
-    shell.set("PATH", folder.resolve("bin") + ":/usr/bin:/bin");
-    assertThat(done(shell.shell("trap 'kill $! 2>/dev/null || true' EXIT\n" + lines)).out()).contains("m3 serves", "draining", "m3 is stopped");
-  }
-}
+    @Test
+    void the_help_leads_to_a_drained_instance() throws Exception {
+        String help = Files.readString(Launcher.SCRIPT.resolveSibling("libexec/help"));
+        // A user sees the registration before going on.
+        String lines = help.substring(help.indexOf("Try it:\n") + "Try it:\n".length())
+                .replace("pharos services list orders", "until pharos services list orders; do kill -0 $!; done");
+        try (ClusterShell shell = ClusterShell.in(folder)) {
+            shell.set("PATH", folder.resolve("bin") + ":/usr/bin:/bin");
+            assertThat(done(shell.shell("trap 'kill $! 2>/dev/null || true' EXIT\n" + lines))
+                            .out())
+                    .contains("m3 serves", "draining", "m3 is stopped");
+        }
+    }
 
-@Test
+    @Test
     void a_member_that_cannot_start_shows_the_end_of_its_log() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             Ended ended = shell.run("start", "1");
@@ -165,8 +169,7 @@ void the_help_leads_to_a_drained_instance() throws Exception {
     @Test
     void ports_in_use_are_passed_over() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE);
-                ServerSocket other =
-                        new ServerSocket(shell.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
+                ServerSocket other = new ServerSocket(shell.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
             assertThat(other.isBound()).isTrue();
             shell.run("start", "2");
             int first = port(shell, "m1");

@@ -1,18 +1,15 @@
 package dev.pharos.cli.launch;
 
-import dev.pharos.cli.PharosMain;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import dev.pharos.cli.PharosProgram;
-import dev.pharos.cli.runtime.ProcessContext;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import dev.pharos.server.ServerMain;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.testkit.jvm.NativeFolder;
+import dev.pharos.cli.PharosMain;
+import dev.pharos.cli.PharosProgram;
 import dev.pharos.cli.launch.Launcher.Ended;
+import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.testkit.jvm.TestJvm;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,44 +27,48 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A directory with a {@code bin/pharos} that starts the programs of this build, and the members that were started there. */
 final class ClusterShell implements AutoCloseable {
-    
+
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path root;
-    
+
     private final Map<String, String> environment = new HashMap<>();
 
     private ClusterShell(Path root) {
- this.root = root;
- environment.put("PHAROS_COMMAND", root.resolve("bin/pharos").toString());
- environment.put("PHAROS_CLUSTER_DIR", cluster().toString());
- environment.put("PHAROS_CLUSTER_PORT", Integer.toString(freeBase()));
- environment.put("ETCDCTL_API", "3");
-}
+        this.root = root;
+        environment.put("PHAROS_COMMAND", root.resolve("bin/pharos").toString());
+        environment.put("PHAROS_CLUSTER_DIR", cluster().toString());
+        environment.put("PHAROS_CLUSTER_PORT", Integer.toString(freeBase()));
+        environment.put("ETCDCTL_API", "3");
+    }
 
-/** @param startsMember the lines of a shell that stand in for the server */
-static ClusterShell with(Path root, String startsMember) throws IOException {
- Files.createDirectories(root.resolve("scratch"));
- Launcher.program(root.resolve("bin/pharos"), "case $1 in cluster | services) " + java(root, PharosMain.class) + ";; esac\n" + startsMember);
- return new ClusterShell(root);
-}
+    /** @param startsMember the lines of a shell that stand in for the server */
+    static ClusterShell with(Path root, String startsMember) throws IOException {
+        Files.createDirectories(root.resolve("scratch"));
+        Launcher.program(
+                root.resolve("bin/pharos"),
+                "case $1 in cluster | services) " + exec(TestJvm.command(PharosMain.class.getName())) + ";; esac\n"
+                        + startsMember);
+        return new ClusterShell(root);
+    }
 
-static ClusterShell in(Path root) throws IOException {
- return with(root, java(root, ServerMain.class));
-}
+    static ClusterShell in(Path root) throws IOException {
+        return with(root, exec(TestJvm.server("-Xmx160m", "-Djava.io.tmpdir=" + root.resolve("scratch"))));
+    }
 
-private static String java(Path root, Class<?> main) {
- List<String> words = new ArrayList<>(TestJvm.command(main.getName(), "-Xmx160m", "-Djava.io.tmpdir=" + root.resolve("scratch")));
- return "MALLOC_ARENA_MAX=2 exec '" + String.join("' '", words) + "' \"$@\"";
-}
+    private static String exec(List<String> words) {
+        return "MALLOC_ARENA_MAX=2 exec '" + String.join("' '", words) + "' \"$@\"";
+    }
 
-/** Returns the first port of a range that is probably free, below the ephemeral ports of the system. */
+    /** Returns the first port of a range that is probably free, below the ephemeral ports of the system. */
     private static int freeBase() {
         while (true) {
             int base = ThreadLocalRandom.current().nextInt(7_000, 15_000) * 2;
@@ -101,17 +103,18 @@ private static String java(Path root, Class<?> main) {
     }
 
     /** Runs a command of {@code pharos cluster} in this JVM. */
-Ended run(String... arguments) throws InterruptedException {
- ByteArrayOutputStream out = new ByteArrayOutputStream();
- ByteArrayOutputStream err = new ByteArrayOutputStream();
- int status = new PharosProgram(new ProcessContext(InputStream.nullInputStream(), out, err, environment, Set.of(), 3))
-    .run(Stream.concat(Stream.of("cluster"), Stream.of(arguments)).toList());
- return new Ended(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8), 0);
-}
+    Ended run(String... arguments) throws InterruptedException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = new PharosProgram(
+                        new ProcessContext(InputStream.nullInputStream(), out, err, environment, Set.of(), 3))
+                .run(Stream.concat(Stream.of("cluster"), Stream.of(arguments)).toList());
+        return new Ended(status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8), 0);
+    }
 
-/** Runs shell commands in this directory, as a user would. The first failure ends them. */
+    /** Runs shell commands in this directory, as a user would. The first failure ends them. */
     Ended shell(String lines) throws IOException, InterruptedException {
-        
+
         return Launcher.run(Path.of("/bin/bash"), root, environment, "-e", "-o", "pipefail", "-c", lines);
     }
 
@@ -124,11 +127,30 @@ Ended run(String... arguments) throws InterruptedException {
         return ended.out().lines().skip(1).map(Row::of).toList();
     }
 
+    /** Returns the status once the members that run are healthy and in the term of their leader. */
+    List<Row> awaitLeader() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            List<Row> rows = status();
+            List<Row> running = rows.stream()
+                    .filter(row -> !Set.of("stopped", "frozen", "elsewhere").contains(row.health()))
+                    .toList();
+            if (running.stream().anyMatch(row -> row.role().equals("leader"))
+                    && running.stream()
+                            .allMatch(row -> row.health().equals("ok")
+                                    && row.term().equals(running.get(0).term()))) {
+                return rows;
+            }
+            assertThat(System.nanoTime()).as("a leader in %s", rows).isLessThan(deadline);
+            LockSupport.parkNanos(100_000_000);
+        }
+    }
+
     /** The status of one member; a dash replaces a missing value. */
-    record Row(String name, String id, String pid, String role, String clients, String index, String health) {
+    record Row(String name, String id, String pid, String role, String clients, String term, String health) {
         static Row of(String line) {
             String[] words = line.trim().split(" +", 10);
-            return new Row(words[0], words[1], words[2], words[3], words[4], words[7], words[9]);
+            return new Row(words[0], words[1], words[2], words[3], words[4], words[6], words[9]);
         }
     }
 
@@ -150,13 +172,12 @@ Ended run(String... arguments) throws InterruptedException {
     }
 
     private String clients(String name) throws IOException {
-  return Files.readAllLines(cluster().resolve(name + "/settings")).get(0).replace("client=", "127.0.0.1:");
-}
+        return Files.readAllLines(cluster().resolve(name + "/settings")).get(0).replace("client=", "127.0.0.1:");
+    }
 
-/** Calls the JSON gateway of a member. */
+    /** Calls the JSON gateway of a member. */
     String ask(String name, String path, String json) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + clients(name) + path))
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + clients(name) + path))
                 .POST(BodyPublishers.ofString(json))
                 .timeout(TIMEOUT)
                 .build();

@@ -1,7 +1,5 @@
 package dev.pharos.cli.launch;
 
-import java.util.stream.Stream;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -11,6 +9,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Runs {@code bin/pharos} with a minimal environment, and creates the files that the script looks for. */
 final class Launcher {
@@ -68,14 +67,14 @@ final class Launcher {
         return home;
     }
 
-/** Copies a script, and the files that it sources, into a source tree or a distribution. */
-static Path install(Path root, String name) throws IOException {
-  Path libexec = Files.createDirectories(root.resolve("bin/libexec"));
-  try (Stream<Path> files = Files.list(SCRIPT.resolveSibling("libexec"))) {
-    for (Path file : files.toList()) {
-      Files.copy(file, libexec.resolve(file.getFileName()));
+    /** Copies a script, and the files that it sources, into a source tree or a distribution. */
+    static Path install(Path root, String name) throws IOException {
+        Path libexec = Files.createDirectories(root.resolve("bin/libexec"));
+        try (Stream<Path> files = Files.list(SCRIPT.resolveSibling("libexec"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, libexec.resolve(file.getFileName()));
+            }
+        }
+        return Files.copy(SCRIPT.resolveSibling(name), libexec.resolveSibling(name));
     }
-  }
-  return Files.copy(SCRIPT.resolveSibling(name), libexec.resolveSibling(name));
-}
 }

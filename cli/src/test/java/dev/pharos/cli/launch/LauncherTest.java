@@ -1,18 +1,15 @@
 package dev.pharos.cli.launch;
 
-import dev.pharos.cli.PharosProgram;
-import java.time.Instant;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.attribute.FileTime;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.cli.PharosProgram;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.cli.launch.Launcher.Started;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class LauncherTest {
@@ -36,39 +35,41 @@ class LauncherTest {
         Path root = folder.resolve("unpacked");
         Files.createDirectories(root.resolve("lib"));
         for (String module : List.of("server", "cli", "agent")) {
-Files.createFile(root.resolve("lib/pharos-" + module + "-1.jar"));
-}
+            Files.createFile(root.resolve("lib/pharos-" + module + "-1.jar"));
+        }
         return Launcher.install(root, "pharos");
     }
 
     @Test
-void the_help_is_a_map_of_all_commands_and_needs_no_java() throws IOException, InterruptedException {
-  Path link = Files.createSymbolicLink(folder.resolve("etcd"), Launcher.SCRIPT);
-  Ended ended = Launcher.run(link, folder, Map.of("JAVA_HOME", "/none"), "help");
+    void the_help_is_a_map_of_all_commands_and_needs_no_java() throws IOException, InterruptedException {
+        Path link = Files.createSymbolicLink(folder.resolve("etcd"), Launcher.SCRIPT);
+        Ended ended = Launcher.run(link, folder, Map.of("JAVA_HOME", "/none"), "help");
 
-  assertThat(ended.exitCode()).isZero();
-  assertThat(PharosProgram.COMMANDS).allSatisfy(command -> assertThat(ended.out()).containsPattern("\n  pharos \\[?" + command.text()));
-}
+        assertThat(ended.exitCode()).isZero();
+        assertThat(PharosProgram.COMMANDS)
+                .allSatisfy(command -> assertThat(ended.out()).containsPattern("\n  pharos \\[?" + command.text()));
+    }
 
-@ParameterizedTest
-@CsvSource({
-  "server --name a, ServerMain --name a",
-  "--version, ServerMain --version",
-  "--help, ServerMain --help",
-  "help server, ServerMain --help",
-  "agent --dns-addr off, AgentMain --dns-addr off",
-  "grpc-proxy start, AgentMain grpc-proxy start",
-  "help services drain, PharosMain services drain --help",
-  "cluster status, PharosMain cluster status",
-  "nonsense, PharosMain nonsense"})
-void each_command_reaches_its_program(String line, String call) throws IOException, InterruptedException {
-  Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");
-  Ended ended = Launcher.run(distribution(), folder, Map.of("JAVA_HOME", java.toString()), line.split(" "));
+    @ParameterizedTest
+    @CsvSource({
+        "server --name a, ServerMain --name a",
+        "--version, ServerMain --version",
+        "--help, ServerMain --help",
+        "help server, ServerMain --help",
+        "agent --dns-addr off, AgentMain --dns-addr off",
+        "grpc-proxy start, AgentMain grpc-proxy start",
+        "help services drain, PharosMain services drain --help",
+        "cluster status, PharosMain cluster status",
+        "nonsense, PharosMain nonsense"
+    })
+    void each_command_reaches_its_program(String line, String call) throws IOException, InterruptedException {
+        Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");
+        Ended ended = Launcher.run(distribution(), folder, Map.of("JAVA_HOME", java.toString()), line.split(" "));
 
-  assertThat(ended.out()).endsWith("." + call.replace(" ", ">\n<") + ">\n");
-}
+        assertThat(ended.out()).endsWith("." + call.replace(" ", ">\n<") + ">\n");
+    }
 
-@Test
+    @Test
     void the_server_takes_the_place_of_the_script_and_gets_its_arguments() throws IOException, InterruptedException {
         Path script = distribution();
         Path java = Launcher.java(folder.resolve("jdk"), "17.0.9");
@@ -224,27 +225,28 @@ void each_command_reaches_its_program(String line, String call) throws IOExcepti
     }
 
     @Test
-void a_changed_source_is_built_once_but_not_one_from_the_future() throws IOException, InterruptedException {
-  Path script = Launcher.install(folder.resolve("tree"), "pharos");
-  Path source = Launcher.program(folder.resolve("tree/wire/src/main/A.java"), "");
-  Path builds = folder.resolve("tree/builds");
-  Map<String, String> environment = maven(BUILDING);
-  run(script, environment);
-  run(script, environment);
-  assertThat(Files.readAllLines(builds)).hasSize(1);
+    void a_changed_source_is_built_once_but_not_one_from_the_future() throws IOException, InterruptedException {
+        Path script = Launcher.install(folder.resolve("tree"), "pharos");
+        Path source = Launcher.program(folder.resolve("tree/wire/src/main/A.java"), "");
+        Path builds = folder.resolve("tree/builds");
+        Map<String, String> environment = maven(BUILDING);
+        run(script, environment);
+        run(script, environment);
+        assertThat(Files.readAllLines(builds)).hasSize(1);
 
-  Path jar = folder.resolve("tree/target/distribution/lib/pharos-server-1.jar");
-  Files.setLastModifiedTime(jar, FileTime.from(Instant.now().minusSeconds(60)));
-  assertThat(run(script, environment).err()).contains("the sources have changed");
-  run(script, environment);
-  assertThat(Files.readAllLines(builds)).hasSize(2);
+        Path jar = folder.resolve("tree/target/distribution/lib/pharos-server-1.jar");
+        Files.setLastModifiedTime(jar, FileTime.from(Instant.now().minusSeconds(60)));
+        assertThat(run(script, environment).err()).contains("the sources have changed");
+        run(script, environment);
+        assertThat(Files.readAllLines(builds)).hasSize(2);
 
-  Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(3600)));
-  assertThat(run(script, environment).out()).contains("ServerMain>");
-  assertThat(Files.readAllLines(builds)).hasSize(2);
-}
+        Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(3600)));
+        assertThat(run(script, environment).out()).contains("ServerMain>");
+        assertThat(Files.readAllLines(builds)).hasSize(2);
+    }
 
-@Test void a_build_that_fails_says_why() throws IOException, InterruptedException {
+    @Test
+    void a_build_that_fails_says_why() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
         Ended ended = Launcher.run(script, folder, maven("echo noise; echo '[ERROR] no such plugin'; exit 1\n"));
         assertThat(ended.exitCode()).isEqualTo(1);

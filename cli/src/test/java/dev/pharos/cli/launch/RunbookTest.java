@@ -2,9 +2,9 @@ package dev.pharos.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.cli.launch.ClusterShell.Row;
 import dev.pharos.cli.launch.Launcher.Ended;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,15 +40,13 @@ class RunbookTest {
         Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
     }
 
-    private static String follow(ClusterShell shell, String block)
-            throws IOException, InterruptedException {
+    private static String follow(ClusterShell shell, String block) throws IOException, InterruptedException {
         Ended ended = shell.shell(block);
         assertThat(ended.exitCode()).as("%s%n%s", block, ended).isZero();
         return ended.out();
     }
 
-    private static void follow(ClusterShell shell, List<String> blocks)
-            throws IOException, InterruptedException {
+    private static void follow(ClusterShell shell, List<String> blocks) throws IOException, InterruptedException {
         for (String block : blocks) {
             follow(shell, block);
         }
@@ -60,14 +58,12 @@ class RunbookTest {
 
     private static void fill(ClusterShell shell, String name) throws IOException, InterruptedException {
         for (int i = 0; i < KEYS; i++) {
-            shell.ask(
-                    name, "/v3/kv/put", "{\"key\":" + text("key" + i) + ",\"value\":" + text("value" + i) + "}");
+            shell.ask(name, "/v3/kv/put", "{\"key\":" + text("key" + i) + ",\"value\":" + text("value" + i) + "}");
         }
         shell.ask(name, "/v3/lease/grant", "{\"ID\":\"77\",\"TTL\":\"3600\"}");
     }
 
-    private static void assertFilled(ClusterShell shell, String name)
-            throws IOException, InterruptedException {
+    private static void assertFilled(ClusterShell shell, String name) throws IOException, InterruptedException {
         for (int i = 0; i < KEYS; i++) {
             assertThat(shell.ask(name, "/v3/kv/range", "{\"key\":" + text("key" + i) + "}"))
                     .contains(text("value" + i));
@@ -75,9 +71,8 @@ class RunbookTest {
         assertThat(shell.ask(name, "/v3/lease/leases", "{}")).contains("\"77\"");
     }
 
-    private static void assertHealthy(ClusterShell shell, String... names)
-            throws IOException, InterruptedException {
-        List<Row> rows = shell.status();
+    private static void assertHealthy(ClusterShell shell, String... names) throws IOException, InterruptedException {
+        List<Row> rows = shell.awaitLeader();
         assertThat(rows).extracting(Row::name).containsExactly(names);
         assertThat(rows).extracting(Row::health).containsOnly("ok");
         assertThat(rows).extracting(Row::role).containsOnlyOnce("leader").doesNotContain("learner");
@@ -159,7 +154,9 @@ class RunbookTest {
             follow(shell, "bin/pharos cluster start 3");
             // A limit of the file size replaces the full disk: the next segment of the log doesn't fit.
             follow(shell, "bin/pharos cluster stop m2; ulimit -S -f 50000; bin/pharos cluster start m2");
+            shell.awaitLeader();
             fillUntilEnded(shell, "m2");
+            shell.awaitLeader();
             assertThat(shell.run("status").out()).contains("stopped");
             fill(shell, "m1");
             follow(shell, Runbook.cluster("Disk full"));
@@ -168,8 +165,7 @@ class RunbookTest {
         }
     }
 
-    private static void fillUntilEnded(ClusterShell shell, String name)
-            throws IOException, InterruptedException {
+    private static void fillUntilEnded(ClusterShell shell, String name) throws IOException, InterruptedException {
         String value = text("x".repeat(1_000_000));
         for (int i = 0; !shell.row(name).health().equals("stopped"); i++) {
             assertThat(i).as("puts until the disk is full").isLessThan(500);
@@ -222,9 +218,8 @@ class RunbookTest {
                 .replace("127.0.0.1:2380", "127.0.0.1:" + EtcdProcess.freePort())
                 .replace("127.0.0.1:2379", client);
         follow(shell, start + "echo $! >etcd-pid\n");
-        ProcessHandle etcd = ProcessHandle.of(
-                        Long.parseLong(Files.readString(shell.root().resolve("etcd-pid"))
-                                .trim()))
+        ProcessHandle etcd = ProcessHandle.of(Long.parseLong(
+                        Files.readString(shell.root().resolve("etcd-pid")).trim()))
                 .orElseThrow();
         try {
             follow(shell, "until etcdctl --endpoints " + client + " get key0; do kill -0 $(cat etcd-pid); done");

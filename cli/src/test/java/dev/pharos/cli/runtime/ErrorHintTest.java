@@ -2,9 +2,9 @@ package dev.pharos.cli.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
-import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.time.Duration;

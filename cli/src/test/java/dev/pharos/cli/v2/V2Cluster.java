@@ -2,12 +2,12 @@ package dev.pharos.cli.v2;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
 import dev.pharos.cli.v2.client.V2KeysResult;
 import dev.pharos.cli.v2.client.V2Request;
+import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -23,14 +22,7 @@ public final class JavaProcess implements AutoCloseable {
      * @param log the file for its output
      */
     public static JavaProcess start(Class<?> main, Path log, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                TestJvm.JAVA,
-                TestJvm.OPTIONS,
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
+        List<String> command = TestJvm.command(main.getName(), "-Xmx256m");
         command.addAll(List.of(arguments));
         try {
             ProcessBuilder program = new ProcessBuilder(command)

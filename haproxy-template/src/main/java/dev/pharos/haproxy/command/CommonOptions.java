@@ -1,28 +1,28 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.ConnectionFlags;
-import picocli.CommandLine.Model.OptionSpec;
-import java.util.ArrayList;
-import java.util.List;
 import dev.pharos.client.ClientBuilder;
-import picocli.CommandLine.Model.CommandSpec;
-import java.util.HashMap;
-import java.util.Map;
-import picocli.CommandLine.Spec;
-
+import dev.pharos.client.ConnectionFlags;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.SyncPipeline;
 import dev.pharos.haproxy.sync.SyncTarget;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options of all commands. */
 final class CommonOptions {
-private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
+    private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
 
-private final List<OptionSpec> connection = new ArrayList<>();
+    private final List<OptionSpec> connection = new ArrayList<>();
+
     @ArgGroup(validate = false, heading = "%nThe registry:%n")
     RegistryOptions registry = new RegistryOptions();
 
@@ -40,21 +40,28 @@ private final List<OptionSpec> connection = new ArrayList<>();
     Duration timeout = Duration.ofSeconds(30);
 
     @Spec(Spec.Target.MIXEE)
-void addConnectionFlags(CommandSpec command) {
-for (ConnectionFlags.Definition flag : ConnectionFlags.ALL) {
-  connection.add(OptionSpec.builder("--" + flag.name()).type(flag.label().isEmpty() ? Boolean.class : String.class).paramLabel(flag.label()).description(flag.description()).build());
-}
-connection.forEach(command::addOption);
-}
+    void addConnectionFlags(CommandSpec command) {
+        for (ConnectionFlags.Definition flag : ConnectionFlags.ALL) {
+            connection.add(OptionSpec.builder("--" + flag.name())
+                    .type(flag.label().isEmpty() ? Boolean.class : String.class)
+                    .paramLabel(flag.label())
+                    .description(flag.description())
+                    .build());
+        }
+        connection.forEach(command::addOption);
+    }
 
-Client connect() {
-Map<String, String> given = new HashMap<>();
-connection.stream().filter(option -> option.getValue() != null).forEach(option -> given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
-ClientBuilder builder = ConnectionFlags.of(given, System.getenv()).builder();
-return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
-}
+    Client connect() {
+        Map<String, String> given = new HashMap<>();
+        connection.stream()
+                .filter(option -> option.getValue() != null)
+                .forEach(option ->
+                        given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
+        ClientBuilder builder = ConnectionFlags.of(given, System.getenv()).builder();
+        return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
+    }
 
-TemplateRenderer renderer() {
+    TemplateRenderer renderer() {
         return files.renderer(
                 program.stats != null
                         ? program.stats

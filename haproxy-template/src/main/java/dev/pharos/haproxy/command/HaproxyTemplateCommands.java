@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.command;
-import dev.pharos.wire.BuildInfo;
 
+import dev.pharos.wire.BuildInfo;
 import java.io.PrintWriter;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
@@ -25,12 +25,17 @@ public final class HaproxyTemplateCommands {
             .description("say this")
             .build();
 
-    private static final OptionSpec VERSION = OptionSpec.builder("--version").versionHelp(true).description("show the version").build();
+    private static final OptionSpec VERSION = OptionSpec.builder("--version")
+            .versionHelp(true)
+            .description("show the version")
+            .build();
 
-/** Executes a command. Returns the exit code: 0 for success, 1 for an error, 2 for invalid arguments. */
+    /** Executes a command. Returns the exit code: 0 for success, 1 for an error, 2 for invalid arguments. */
     public static int execute(String[] arguments, PrintWriter out, PrintWriter err) {
-        CommandLine line = new CommandLine(
-                        CommandSpec.forAnnotatedObject(new Root()).addOption(HELP).addOption(VERSION).version(BuildInfo.current().line()))
+        CommandLine line = new CommandLine(CommandSpec.forAnnotatedObject(new Root())
+                        .addOption(HELP)
+                        .addOption(VERSION)
+                        .version(BuildInfo.current().line()))
                 .addSubcommand(new RunCommand())
                 .addSubcommand(new CheckCommand())
                 .addSubcommand(new ExplainCommand())

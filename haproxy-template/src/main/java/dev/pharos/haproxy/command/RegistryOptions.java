@@ -1,7 +1,5 @@
 package dev.pharos.haproxy.command;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.ClientBuilder;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
@@ -9,17 +7,12 @@ import dev.pharos.haproxy.registry.RegistryClusterService;
 import dev.pharos.haproxy.registry.RegistrySourceOptions;
 import dev.pharos.haproxy.registry.RetentionOptions;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options for reading the registry, and for the protection against lost instances. */
 final class RegistryOptions {
-    
 
     @Option(
             names = "--services",

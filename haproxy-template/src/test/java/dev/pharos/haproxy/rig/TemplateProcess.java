@@ -64,15 +64,7 @@ public final class TemplateProcess implements AutoCloseable {
     }
 
     private static Process start(Path home, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                TestJvm.JAVA,
-                TestJvm.OPTIONS,
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                HaproxyTemplateMain.class.getName()));
+        List<String> command = TestJvm.command(HaproxyTemplateMain.class.getName(), "-Xmx256m");
         command.addAll(arguments);
         try {
             Files.createDirectories(home);

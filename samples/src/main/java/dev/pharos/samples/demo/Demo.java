@@ -61,7 +61,7 @@ public final class Demo {
     /** Returns the number of failed calls. */
     private static long run(DemoOptions options) {
         EventLog log = new EventLog(options.isLive() ? line -> {} : System.out::println);
-        try (TemporaryFolder folder = TemporaryFolder.create("pharos demo");
+        try (TemporaryFolder folder = TemporaryFolder.create("pharos-demo");
                 ClusterProcesses cluster = new ClusterProcesses(folder.path());
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoints());
                 ServiceProcesses shop =

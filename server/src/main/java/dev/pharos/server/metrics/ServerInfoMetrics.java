@@ -1,9 +1,9 @@
 package dev.pharos.server.metrics;
-import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.server.metrics.instrument.Gauge;
 import dev.pharos.server.metrics.instrument.LabelledMetric;
 import dev.pharos.server.metrics.instrument.MetricRegistry;
+import dev.pharos.wire.BuildInfo;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +35,10 @@ public final class ServerInfoMetrics {
                 "etcd_cluster_version", "1 for the cluster version, which all members support.", "cluster_version");
         features = registry.gauges("etcd_server_feature_enabled", "1 for each enabled feature gate.", "name", "stage");
         alarms = registry.gauges("etcd_debugging_server_alarms", "1 for each raised alarm.", "server_id", "alarm_type");
-        registry.gauges("pharos_build_info", "1 for the release of Pharos.", "version", "commit").with(BuildInfo.current().version(), BuildInfo.current().commit()).set(1);
-registry.gauges("etcd_server_go_version", "1 for the version of the runtime.", "server_go_version")
+        registry.gauges("pharos_build_info", "1 for the release of Pharos.", "version", "commit")
+                .with(BuildInfo.current().version(), BuildInfo.current().commit())
+                .set(1);
+        registry.gauges("etcd_server_go_version", "1 for the version of the runtime.", "server_go_version")
                 .with("java" + System.getProperty("java.version", ""))
                 .set(1);
     }

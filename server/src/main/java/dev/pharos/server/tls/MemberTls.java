@@ -1,7 +1,5 @@
 package dev.pharos.server.tls;
 
-import dev.pharos.wire.tls.CertificateAuthority;
-
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecurityOptions.TlsFiles;
@@ -9,6 +7,7 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.SecurityMetrics;
+import dev.pharos.wire.tls.CertificateAuthority;
 import dev.pharos.wire.tls.PemFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
@@ -130,8 +129,9 @@ public final class MemberTls implements AutoCloseable {
     /** Warns if the peer port is a way around authentication. Call it when that is found to be enabled. */
     public void warnOfOpenPeerPort() {
         if (hasOpenPeerPort()) {
-            log.warn("authentication is enabled, but the peer port needs no certificate: whatever reaches it controls"
-                            + " the cluster; use https peer URLs and --peer-trusted-ca-file, see docs/operate/security.md")
+            log.warn(
+                            "authentication is enabled, but the peer port needs no certificate: whatever reaches it controls"
+                                    + " the cluster; use https peer URLs and --peer-trusted-ca-file, see docs/operate/security.md")
                     .write();
         }
     }

@@ -1,15 +1,12 @@
 package dev.pharos.server.chaos;
 
 import dev.pharos.testkit.jvm.NativeFolder;
-
 import dev.pharos.testkit.jvm.TestJvm;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The settings of a server process.
@@ -23,16 +20,10 @@ public record ServerSettings(
         List<String> jvm,
         List<String> flags,
         Map<String, String> environment) {
-    /** A directory with a faulty class may precede the class path, to verify that a test finds the bug. */
-    private static final String CLASSES = Optional.ofNullable(System.getProperty("pharos.chaos.classes"))
-                    .map(faulty -> faulty + File.pathSeparator)
-                    .orElse("")
-            + System.getProperty("java.class.path");
-
     private static final String FAILPOINTS = "GOFAIL_FAILPOINTS";
 
     public static ServerSettings in(Path folder) {
-        List<String> jvm = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto", "-ea");
+        List<String> jvm = List.of("-Xmx256m", "-ea", "-Dio.netty.leakDetection.level=simple");
         return new ServerSettings(folder, Ports.choose(), List.of(), jvm, List.of(), Map.of());
     }
 
@@ -99,12 +90,8 @@ public record ServerSettings(
 
     List<String> command() {
         List<String> command = new ArrayList<>(before);
-        command.addAll(List.of(TestJvm.JAVA, TestJvm.OPTIONS, "-Dio.netty.leakDetection.level=simple"));
-        command.addAll(jvm);
-        command.add("-Djava.io.tmpdir=" + scratch());
-        command.add("-Djava.library.path=" + NativeFolder.path());
-        command.addAll(List.of("-cp", CLASSES));
-        command.add("dev.pharos.server.ServerMain");
+        command.addAll(TestJvm.server(
+                joined(jvm, List.of("-Djava.io.tmpdir=" + scratch())).toArray(String[]::new)));
         String clients = "http://127.0.0.1:" + ports.client();
         String peers = peerUrl();
         command.addAll(List.of("--name", "one", "--data-dir", dataDir().toString()));

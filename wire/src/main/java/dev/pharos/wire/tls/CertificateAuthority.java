@@ -88,7 +88,7 @@ public record CertificateAuthority(Identity identity) {
     }
 
     /** Creates a certificate that no authority has issued. */
- public static Identity selfSigned(List<String> hosts, Duration validity) {
+    public static Identity selfSigned(List<String> hosts, Duration validity) {
         return generate(Kind.LEAF, "", hosts, validity, null);
     }
 

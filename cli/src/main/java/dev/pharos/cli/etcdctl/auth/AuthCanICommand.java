@@ -1,13 +1,13 @@
 package dev.pharos.cli.etcdctl.auth;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.UserPermissions;

@@ -1,12 +1,12 @@
 package dev.pharos.cli.etcdctl.auth;
 
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;

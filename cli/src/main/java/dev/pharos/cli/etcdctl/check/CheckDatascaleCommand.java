@@ -1,6 +1,5 @@
 package dev.pharos.cli.etcdctl.check;
 
-import dev.pharos.client.Client;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.etcdctl.check.LoadGenerator.LoadStatistics;
 import dev.pharos.cli.etcdctl.check.Workload.Size;
@@ -9,6 +8,7 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.Client;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.UnaryOperator;

@@ -1,12 +1,12 @@
 package dev.pharos.cli.etcdctl.check;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.output.OutputBuffer;
 import dev.pharos.cli.runtime.ErrorText;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -1,13 +1,13 @@
 package dev.pharos.cli.etcdctl.check;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.model.Endpoint;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.GoStrings;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;

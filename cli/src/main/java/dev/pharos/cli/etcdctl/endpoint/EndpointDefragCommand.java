@@ -1,7 +1,5 @@
 package dev.pharos.cli.etcdctl.endpoint;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ErrorText;
@@ -9,6 +7,8 @@ import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteTextDuration;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
 import java.time.Duration;
 

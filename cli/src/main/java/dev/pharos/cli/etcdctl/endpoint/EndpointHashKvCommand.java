@@ -1,7 +1,5 @@
 package dev.pharos.cli.etcdctl.endpoint;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.output.EndpointResponse;
@@ -10,6 +8,8 @@ import dev.pharos.cli.runtime.ErrorText;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package dev.pharos.cli.etcdctl.endpoint;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.output.EndpointHealthResult;
 import dev.pharos.cli.runtime.Command;
@@ -10,6 +8,8 @@ import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;

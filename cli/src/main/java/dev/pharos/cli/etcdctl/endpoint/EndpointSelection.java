@@ -1,11 +1,11 @@
 package dev.pharos.cli.etcdctl.endpoint;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.model.Endpoint;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.pharos.cli.etcdctl.endpoint;
 
-import dev.pharos.client.Client;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.GoNumberParser;
+import dev.pharos.client.Client;
 import dev.pharos.wire.proto.etcdserverpb.MoveLeaderRequest;
 import dev.pharos.wire.proto.etcdserverpb.MoveLeaderResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;

@@ -1,7 +1,5 @@
 package dev.pharos.cli.etcdctl.endpoint;
 
-import dev.pharos.client.channel.ResponseStream;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
@@ -11,6 +9,8 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.ByteTextDuration;
 import dev.pharos.cli.text.EtcdNumberFormat;
+import dev.pharos.client.channel.ResponseStream;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;

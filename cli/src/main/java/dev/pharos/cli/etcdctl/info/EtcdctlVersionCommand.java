@@ -1,9 +1,9 @@
 package dev.pharos.cli.etcdctl.info;
-import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.wire.BuildInfo;
 
 /** {@code version}: prints the release of etcd whose behaviour this is. */
 public final class EtcdctlVersionCommand implements Command {
@@ -18,6 +18,9 @@ public final class EtcdctlVersionCommand implements Command {
 
     @Override
     public void run(RunningCommand command) {
-        command.out().line("etcdctl version: " + RELEASE).line("API version: " + API).line(BuildInfo.current().line());
+        command.out()
+                .line("etcdctl version: " + RELEASE)
+                .line("API version: " + API)
+                .line(BuildInfo.current().line());
     }
 }

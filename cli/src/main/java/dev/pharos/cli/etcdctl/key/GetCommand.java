@@ -1,7 +1,5 @@
 package dev.pharos.cli.etcdctl.key;
 
-import dev.pharos.client.channel.ResponseStream;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
@@ -10,6 +8,8 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.channel.ResponseStream;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortTarget;

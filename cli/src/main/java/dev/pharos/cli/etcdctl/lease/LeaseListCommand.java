@@ -1,11 +1,11 @@
 package dev.pharos.cli.etcdctl.lease;
 
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.model.CallFailedException;
 
 /** {@code lease list}: prints all leases. */
 public final class LeaseListCommand implements Command {

@@ -1,12 +1,12 @@
 package dev.pharos.cli.etcdctl.lease;
 
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ErrorText;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 
 /** {@code lease revoke}: revokes a lease, which deletes its keys. */

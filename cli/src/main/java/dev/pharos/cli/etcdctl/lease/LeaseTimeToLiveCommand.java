@@ -1,6 +1,5 @@
 package dev.pharos.cli.etcdctl.lease;
 
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.output.KeyFormat.AttachedKeys;
@@ -8,6 +7,7 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 
 /** {@code lease timetolive}: prints the remaining time of a lease. */

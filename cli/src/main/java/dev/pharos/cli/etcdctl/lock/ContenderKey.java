@@ -1,12 +1,6 @@
 package dev.pharos.cli.etcdctl.lock;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.Client;
-import dev.pharos.client.lease.AsyncLeases;
-import dev.pharos.client.lease.KeepAliveLease;
-import dev.pharos.client.lease.LeaseState;
-import dev.pharos.client.watch.stream.WatchNotification;
-import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
@@ -14,6 +8,12 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.ShutdownSignals;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.EtcdNumberFormat;
+import dev.pharos.client.Client;
+import dev.pharos.client.lease.AsyncLeases;
+import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.watch.stream.WatchNotification;
+import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareResult;

@@ -1,14 +1,14 @@
 package dev.pharos.cli.etcdctl.lock;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.watch.stream.WatchNotification;
-import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.ShutdownSignals;
+import dev.pharos.client.watch.stream.WatchNotification;
+import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortTarget;

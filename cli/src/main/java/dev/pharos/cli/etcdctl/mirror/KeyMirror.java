@@ -1,10 +1,6 @@
 package dev.pharos.cli.etcdctl.mirror;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.watch.stream.WatchNotification;
-import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
@@ -14,6 +10,10 @@ import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.watch.stream.WatchNotification;
+import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;

@@ -1,12 +1,12 @@
 package dev.pharos.cli.etcdctl.mirror;
 
-import dev.pharos.client.Client;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.client.Client;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

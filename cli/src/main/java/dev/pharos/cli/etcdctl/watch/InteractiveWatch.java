@@ -1,6 +1,5 @@
 package dev.pharos.cli.etcdctl.watch;
 
-import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.cli.arguments.ArgumentParser;
 import dev.pharos.cli.arguments.UsageException;
 import dev.pharos.cli.runtime.ExitCode;
@@ -8,6 +7,7 @@ import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.StandardInputReader;
 import dev.pharos.cli.text.ShellWords;
+import dev.pharos.client.watch.stream.WatchQueue;
 import java.util.List;
 import java.util.Map;
 

@@ -1,18 +1,18 @@
 package dev.pharos.cli.etcdctl.watch;
 
-import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.watch.stream.WatchNotification;
-import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
+import dev.pharos.cli.etcdctl.watch.WatchArguments.WatchSpec;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ErrorText;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
-import dev.pharos.cli.etcdctl.watch.WatchArguments.WatchSpec;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.watch.stream.WatchNotification;
+import dev.pharos.client.watch.stream.WatchQueue;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.error.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;

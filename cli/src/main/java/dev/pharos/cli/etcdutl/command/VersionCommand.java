@@ -1,10 +1,10 @@
 package dev.pharos.cli.etcdutl.command;
-import dev.pharos.wire.BuildInfo;
 
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.etcdutl.console.ToolContext;
 import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.wire.BuildInfo;
 
 /** {@code version}: prints the release of etcd whose behaviour this is. */
 final class VersionCommand implements EtcdutlCommand {
@@ -17,6 +17,8 @@ final class VersionCommand implements EtcdutlCommand {
     public void run(ParsedArguments arguments, ToolContext context) {
         String release = EtcdVersions.SERVER;
         String api = release.substring(0, release.lastIndexOf('.'));
-        context.out().print("etcdutl version: " + release + "\nAPI version: " + api + "\n" + BuildInfo.current().line() + "\n");
+        context.out()
+                .print("etcdutl version: " + release + "\nAPI version: " + api + "\n"
+                        + BuildInfo.current().line() + "\n");
     }
 }

@@ -1,12 +1,11 @@
 package dev.pharos.cli.services.output;
 
 import dev.pharos.cli.output.AlignedColumns;
-
+import dev.pharos.cli.services.registry.InstanceRecord;
 import dev.pharos.client.lease.LeaseInfo;
 import dev.pharos.discovery.model.InstanceAttributes;
 import dev.pharos.discovery.model.InstanceOverride;
 import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.cli.services.registry.InstanceRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,9 @@
 package dev.pharos.cli.services.output;
 
 import dev.pharos.cli.output.AlignedColumns;
-
-import dev.pharos.discovery.model.ServiceSettings;
 import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.services.registry.ServiceRecord;
+import dev.pharos.discovery.model.ServiceSettings;
 import java.util.Collection;
 import java.util.stream.Collectors;
 

@@ -1,19 +1,19 @@
 package dev.pharos.cli.services.register;
 
-import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.DiscoveryOptions;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.Flag.ValueType;
 import dev.pharos.cli.arguments.ParsedArguments;
-import dev.pharos.cli.services.ServicesContext;
-import dev.pharos.cli.services.NameValueArguments;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.services.NameValueArguments;
+import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.discovery.registration.RegistrationRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,17 +1,17 @@
 package dev.pharos.cli.services.register;
 
+import dev.pharos.cli.output.OutputBuffer;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.runtime.ShutdownSignals;
+import dev.pharos.cli.services.output.InstanceFormatter;
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.access.DiscoveryException;
 import dev.pharos.discovery.model.ServiceInstance;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
-import dev.pharos.cli.services.output.InstanceFormatter;
-import dev.pharos.cli.output.OutputBuffer;
-import dev.pharos.cli.runtime.ExitException;
-import dev.pharos.cli.runtime.RunningCommand;
-import dev.pharos.cli.runtime.ShutdownSignals;
-import dev.pharos.cli.text.ByteText;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

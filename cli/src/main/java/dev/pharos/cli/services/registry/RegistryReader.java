@@ -1,5 +1,6 @@
 package dev.pharos.cli.services.registry;
 
+import dev.pharos.cli.services.registry.InstanceRecord.ParsedValue;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
@@ -12,7 +13,6 @@ import dev.pharos.discovery.model.DiscoveryKeys;
 import dev.pharos.discovery.model.DiscoveryKeys.KeyType;
 import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
 import dev.pharos.discovery.model.ServiceSettings;
-import dev.pharos.cli.services.registry.InstanceRecord.ParsedValue;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.pharos.cli.v2.migration;
 
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
@@ -12,6 +11,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
+import dev.pharos.client.channel.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

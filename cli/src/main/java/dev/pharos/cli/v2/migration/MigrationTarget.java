@@ -1,8 +1,6 @@
 package dev.pharos.cli.v2.migration;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.Client;
-import dev.pharos.client.model.CallFailedException;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
 import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.output.ProgressLine;
@@ -10,6 +8,8 @@ import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;

@@ -28,8 +28,9 @@ final class ApplicationsTest {
     private static final String VERSION = "0.1.0-SNAPSHOT";
 
     /** The jar is in the folder {@code target} of its module. */
-    private static final Path ROOT =
-            Path.of(System.getProperty("pharos.shaded.jar")).resolve("../../../..").normalize();
+    private static final Path ROOT = Path.of(System.getProperty("pharos.shaded.jar"))
+            .resolve("../../../..")
+            .normalize();
 
     private static final List<String> MODULES = List.of("wire", "client", "recipes", "discovery-client");
 

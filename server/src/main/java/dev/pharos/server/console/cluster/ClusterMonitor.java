@@ -169,7 +169,8 @@ public final class ClusterMonitor implements AutoCloseable {
         return peers.report(peer)
                 .thenApply(json -> MemberStatus.of(MemberReporter.parse(json)))
                 .exceptionallyCompose(noReport -> peers.version(peer)
-                        .thenApply(version -> new MemberStatus("etcd " + version, Optional.empty(), System.currentTimeMillis())))
+                        .thenApply(version ->
+                                new MemberStatus("etcd " + version, Optional.empty(), System.currentTimeMillis())))
                 .thenAccept(status -> statuses.put(peer.id(), status))
                 .handle((stored, failure) -> asked.remove(peer.id()));
     }

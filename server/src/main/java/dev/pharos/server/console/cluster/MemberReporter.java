@@ -1,10 +1,8 @@
 package dev.pharos.server.console.cluster;
-import dev.pharos.wire.BuildInfo;
 
 import static java.util.Objects.requireNonNull;
 
 import com.google.gson.Gson;
-
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.raft.core.RaftStatus;
@@ -17,6 +15,7 @@ import dev.pharos.server.http.exchange.HttpServerExchange;
 import dev.pharos.server.http.exchange.RequestHandler;
 import dev.pharos.server.metrics.RequestLatencies;
 import dev.pharos.server.tls.MemberTls;
+import dev.pharos.wire.BuildInfo;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

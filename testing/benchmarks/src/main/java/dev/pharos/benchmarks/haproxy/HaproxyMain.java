@@ -20,8 +20,8 @@ public final class HaproxyMain {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         Options options = Options.read(List.of(arguments), NAMES);
-        Path work = Files.createDirectories(
-                Path.of(options.text("work", "testing/benchmarks/target/haproxy")).toAbsolutePath());
+        Path work = Files.createDirectories(Path.of(options.text("work", "testing/benchmarks/target/haproxy"))
+                .toAbsolutePath());
         if (options.chooses("only", "large")) {
             new LargeConfig(work, options.text("check", "haproxy -c -f {file}"), out)
                     .measure((int) options.number("services", 2_000), (int) options.number("instances", 10));

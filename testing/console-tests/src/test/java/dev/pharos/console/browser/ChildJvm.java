@@ -7,19 +7,13 @@ import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** A program of ours in a process of its own. */
 record ChildJvm(Process process) implements AutoCloseable {
     static ChildJvm start(Class<?> main, Path log, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                TestJvm.JAVA,
-                TestJvm.OPTIONS,
-                "-Xmx768m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
+        List<String> command =
+                main == ServerMain.class ? TestJvm.server("-Xmx768m") : TestJvm.command(main.getName(), "-Xmx768m");
         command.addAll(List.of(arguments));
         return new ChildJvm(new ProcessBuilder(command)
                 .redirectErrorStream(true)

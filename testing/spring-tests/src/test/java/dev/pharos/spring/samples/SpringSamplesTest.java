@@ -158,10 +158,10 @@ class SpringSamplesTest {
     void the_readme_shows_the_code_of_the_samples() throws IOException {
         String readme = Files.readString(Path.of("../../README.md"));
         String section = readme.substring(readme.indexOf("## Spring Boot")).split("\n## ", -1)[0];
-        String sources =
-                Files.readString(Path.of("../../samples/spring/orders/src/main/java/orders/OrdersApplication.java"))
-                        + Files.readString(Path.of("../../samples/spring/orders/src/main/resources/application.yml"))
-                        + Files.readString(Path.of("../../samples/spring/shop/src/main/java/shop/ShopApplication.java"));
+        String sources = Files.readString(
+                        Path.of("../../samples/spring/orders/src/main/java/orders/OrdersApplication.java"))
+                + Files.readString(Path.of("../../samples/spring/orders/src/main/resources/application.yml"))
+                + Files.readString(Path.of("../../samples/spring/shop/src/main/java/shop/ShopApplication.java"));
         List<String> blocks = Pattern.compile("```(?:java|yaml)\n(.*?)```", Pattern.DOTALL)
                 .matcher(section)
                 .results()

@@ -3,9 +3,7 @@ package dev.pharos.testkit.architecture;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Every package with sources has a package-info, whose Javadoc says what it is for. */
@@ -28,12 +26,11 @@ final class PackageInfoRule implements ArchitectureRule {
         List<String> found = new ArrayList<>();
         for (Path page : directories) {
             if (!sources.has(page)) {
-found.add(page + " is missing");
-} else if (!PAGE.matcher(sources.text(page)).find()) {
-found.add(page + " has no Javadoc");
-}
+                found.add(page + " is missing");
+            } else if (!PAGE.matcher(sources.text(page)).find()) {
+                found.add(page + " has no Javadoc");
+            }
         }
         return found;
     }
-
 }

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-
 /** Unpacks RocksDB's native library once for all processes of a test run, as the launcher does. */
 public final class NativeFolder {
     private static final String LIBRARY = "librocksdbjni-linux64.so";

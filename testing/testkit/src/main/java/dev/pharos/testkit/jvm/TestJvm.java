@@ -1,11 +1,10 @@
 package dev.pharos.testkit.jvm;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Objects;
 import java.nio.file.Files;
-
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 
 /** The first words of a command that starts one of our programs in a test. */
 public final class TestJvm {
@@ -18,22 +17,38 @@ public final class TestJvm {
 
     private TestJvm() {}
 
-/**
- * Returns the command that runs a class of this test's class path. The JVM is tuned for a short life.
- *
- * @param options further options of the JVM; the last one of a kind wins
- */
-public static List<String> command(String mainClass, String... options) {
-  List<String> command = new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-  command.add("-Djava.library.path=" + NativeFolder.path());
-  command.addAll(List.of(options));
-  command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
-  return command;
-}
+    /**
+     * Returns the command that runs a class of this test's class path. The JVM is tuned for a short life.
+     *
+     * @param options further options of the JVM; the last one of a kind wins
+     */
+    public static List<String> command(String mainClass, String... options) {
+        List<String> command = start(options);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
+        return command;
+    }
 
-/** Tests run in the folder of their module, below the top folder. */
-private static Path findOptions(Path folder) {
-  Path file = folder.resolve("bin/libexec/jvm.options");
-  return Files.exists(file) ? file : findOptions(Objects.requireNonNull(folder.getParent(), "no bin/libexec/jvm.options above this folder"));
-}
+    /** Like {@link #command}, for the server, which starts faster so. */
+    public static List<String> server(String... options) {
+        List<String> command = start(options);
+        command.addAll(ServerArchive.OPTIONS);
+        command.add("dev.pharos.server.ServerMain");
+        return command;
+    }
+
+    static List<String> start(String... options) {
+        List<String> command = new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.add("-Djava.library.path=" + NativeFolder.path());
+        command.addAll(List.of(options));
+        return command;
+    }
+
+    /** Tests run in the folder of their module, below the top folder. */
+    private static Path findOptions(Path folder) {
+        Path file = folder.resolve("bin/libexec/jvm.options");
+        return Files.exists(file)
+                ? file
+                : findOptions(
+                        Objects.requireNonNull(folder.getParent(), "no bin/libexec/jvm.options above this folder"));
+    }
 }

@@ -8,6 +8,7 @@ class TestkitArchitectureTest {
             .allow("dns")
             .allow("proxy")
             .allow("jvm")
+            .allow("report")
             .allow("tls")
             .allow("etcd")
             .allow("history")

@@ -1,0 +1,111 @@
+package dev.pharos.testkit.jvm;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A class archive (CDS) of the server, as its launcher makes one. It halves the processor time of a start, and tests start hundreds of servers. All test JVMs of a module share it, in {@code target/server-archive}.
+ */
+final class ServerArchive {
+    private static final String TRAINING = "dev.pharos.server.training.ServerTrainingRun";
+
+    /** The options of a JVM for the archive and for its class path. */
+    static final List<String> OPTIONS = prepare();
+
+    private ServerArchive() {}
+
+    private static List<String> prepare() {
+        try {
+            // A directory with a faulty class may precede the class path, to verify that a test finds the bug.
+            String classPath = System.getProperty("pharos.chaos.classes", "")
+                    + File.pathSeparator
+                    + System.getProperty("java.class.path");
+            List<Path> entries = Stream.of(classPath.split(File.pathSeparator, -1))
+                    .filter(entry -> !entry.isEmpty())
+                    .map(Path::of)
+                    .filter(entry -> Files.exists(entry) && !entry.endsWith("test-classes"))
+                    .toList();
+            Path root =
+                    Files.createDirectories(Path.of("target", "server-archive").toAbsolutePath());
+            try (FileChannel lock =
+                    FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                lock.lock();
+                return prepare(entries, root);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
+    }
+
+    private static List<String> prepare(List<Path> entries, Path root) throws IOException, InterruptedException {
+        Path archive = root.resolve("server.jsa");
+        Path stamp = root.resolve("stamp");
+        String state = describe(entries);
+        boolean isCurrent = Files.exists(stamp) && Files.readString(stamp).equals(state);
+        List<String> jars = new ArrayList<>();
+        for (Path entry : entries) {
+            // Only the classes of jars can be archived.
+            Path jar = Files.isDirectory(entry) ? root.resolve(jars.size() + ".jar") : entry;
+            if (!isCurrent && !jar.equals(entry)) {
+                run(
+                        List.of(
+                                Path.of(TestJvm.JAVA).resolveSibling("jar").toString(),
+                                "-c0Mf",
+                                jar.toString(),
+                                "-C",
+                                entry.toString(),
+                                "."),
+                        root);
+            }
+            jars.add(jar.toString());
+        }
+        String classPath = String.join(File.pathSeparator, jars);
+        if (!isCurrent) {
+            Files.deleteIfExists(archive);
+            List<String> training = TestJvm.start("-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath, TRAINING);
+            training.add(Files.createTempDirectory(root, "training").toString());
+            run(training, root);
+            Files.writeString(stamp, state);
+        }
+        return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off:stderr", "-cp", classPath);
+    }
+
+    /** Returns a text that changes with the JDK and with any class. */
+    private static String describe(List<Path> entries) throws IOException {
+        StringBuilder state = new StringBuilder(TestJvm.JAVA);
+        for (Path entry : entries) {
+            try (Stream<Path> files = Files.walk(entry)) {
+                state.append('\n')
+                        .append(entry)
+                        .append(' ')
+                        .append(files.mapToLong(file -> file.toFile().lastModified())
+                                .max()
+                                .orElse(0));
+            }
+        }
+        return state.toString();
+    }
+
+    private static void run(List<String> command, Path root) throws IOException, InterruptedException {
+        Path log = root.resolve("log");
+        if (new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("cannot make the server's class archive: " + Files.readString(log));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.pharos.testkit.report;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Ends Maven's output with the slowest test classes, and with what was skipped. It runs inside Maven before the first
+ * test, and prints when Maven exits, so also after a failure. By then its class loader is closed, so it uses no other
+ * class of ours.
+ */
+public final class TestSummary {
+    private static final int SLOWEST = 5;
+
+    private TestSummary() {}
+
+    /** @param arguments the folder of {@link TestRecorder}, and a sentence about the tests that this run leaves out */
+    public static void main(String... arguments) throws IOException {
+        Path folder = Files.createDirectories(Path.of(arguments[0]));
+        for (Path old : files(folder)) {
+            Files.delete(old);
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            try {
+                new FileOutputStream(FileDescriptor.out)
+                        .write(of(folder, arguments[1]).getBytes(StandardCharsets.UTF_8));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }));
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+
+    /** Returns the summary; empty if no test has run. */
+    static String of(Path folder, String leftOut) throws IOException {
+        List<String[]> times = new ArrayList<>();
+        Map<String, Set<String>> skipped = new TreeMap<>();
+        for (Path file : files(folder)) {
+            for (String line : Files.readAllLines(file)) {
+                String[] fields = line.split("\t", -1);
+                if (fields[0].equals("time")) {
+                    times.add(fields);
+                } else {
+                    skipped.computeIfAbsent(
+                                    fields[1].replaceFirst("^(Assumption failed: )?(skipped: )?", ""),
+                                    reason -> new TreeSet<>())
+                            .add(fields[2].replaceFirst(".*\\.", ""));
+                }
+            }
+        }
+        if (times.isEmpty()) {
+            return "";
+        }
+        times.sort(Comparator.comparingDouble(fields -> -Double.parseDouble(fields[1])));
+        StringBuilder text =
+                new StringBuilder("\nThe slowest of " + times.size() + " test classes (all are in " + folder + "):\n");
+        times.stream()
+                .limit(SLOWEST)
+                .forEach(fields -> text.append("  %4.0f s, %3.0f s of a processor: %s%n"
+                        .formatted(Double.parseDouble(fields[1]), Double.parseDouble(fields[2]), fields[3])));
+        text.append(skipped.isEmpty() ? "No test was skipped for lack of a program or a permission.\n" : "Skipped:\n");
+        skipped.forEach((reason, classes) -> text.append("  " + reason + " (" + String.join(", ", classes) + ")\n"));
+        return text + leftOut.replaceAll("\\s+", " ").strip() + "\n";
+    }
+}
