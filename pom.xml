@@ -65,25 +65,26 @@
     <lint>all,-processing</lint>
     <generated>.*/target/generated-(test-)?sources/.*</generated>
     <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${generated}</errorprone>
-    <checks.main>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.pharos</checks.main>
-    <checks.tests>${errorprone} -Xep:NullAway:OFF</checks.tests>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
 
-    <!-- Selects tests by their tags. -Pfull runs those with the tag "long", and each "campaign" has a profile of its
-         own. Tests with the tag "safety" check guarantees that users rely on; they are never repeated after a
-         failure. -->
-    <chosen.tests>!long &amp; !campaign</chosen.tests>
+    <!-- Selects tests by their tags; see docs/internals/testing.md. Tests with the tag "safety" check guarantees that
+         users rely on; they are never repeated after a failure. -->
+    <chosen.tests>!long &amp; !nightly &amp; !campaign</chosen.tests>
+    <!-- The servers for tests with @EveryServer: pharos, all, or those that the ordinary run leaves remaining. -->
+    <test.servers>pharos</test.servers>
     <!-- Modules with such tests set this to "test". -->
     <safety.phase>none</safety.phase>
     <!-- Properties that are empty reach the tests as "not set". -->
     <test.memory>-Xmx1500m</test.memory>
-    <!-- Ordinary tests end before the optimizing compiler pays off. The long ones run with the JVM's defaults. -->
-    <test.jvm>-XX:TieredStopAtLevel=1</test.jvm>
+    <!-- Most tests end before the optimizing compiler pays off. The nightly ones run with the JVM's defaults. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
     <!-- The number of JVMs that run the test classes of a module. Most tests wait for processes, elections and expiring
          leases, so several can run at once. -->
     <test.forks>2</test.forks>
     <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
-    <tests.left.out>Not run: the long tests (mvn -Pfull verify), and the nightly ones (.ci/nightly).</tests.left.out>
+    <tests.left.out>
+      Not run: the long tests (mvn -Pfull verify), the static checks (mvn -Pchecks test-compile), and .ci/nightly.
+    </tests.left.out>
     <maven.test.skip>false</maven.test.skip>
     <campaign>false</campaign>
     <seeds />
@@ -340,40 +341,8 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:${lint}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${checks.main}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>${checks.tests}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -388,6 +357,7 @@
             <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
+              <pharos.test.servers>${test.servers}</pharos.test.servers>
               <pharos.test.records>${test.records}</pharos.test.records>
               <pharos.simulation.campaign>${campaign}</pharos.simulation.campaign>
               <pharos.simulation.seeds>${seeds}</pharos.simulation.seeds>
@@ -504,7 +474,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The style checks run in the phase verify, so that "mvn test" stays fast during development. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
@@ -516,15 +485,6 @@
             </palantirJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
@@ -543,15 +503,6 @@
           <consoleOutput>true</consoleOutput>
           <linkXRef>false</linkXRef>
         </configuration>
-        <executions>
-          <execution>
-            <id>style</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
@@ -560,12 +511,24 @@
     <!-- mvn -Pfull verify: runs the long tests, which "mvn verify" leaves out. -->
     <profile>
       <id>full</id>
+      <properties>
+        <chosen.tests>(long | every-server) &amp; !nightly &amp; !campaign</chosen.tests>
+        <tests.left.out>Not run: the ordinary tests (mvn verify), the static checks, and .ci/nightly.</tests.left.out>
+        <test.servers>remaining</test.servers>
+      </properties>
+    </profile>
+
+    <!-- mvn -Pnightly verify: runs the tests that take too long for each change; see .ci/nightly. -->
+    <profile>
+      <id>nightly</id>
       <modules>
         <module>samples/spring</module>
         <module>testing/spring-tests</module>
       </modules>
       <properties>
-        <chosen.tests>long &amp; !campaign</chosen.tests>
+        <chosen.tests>nightly &amp; !campaign</chosen.tests>
+        <tests.left.out>Not run: the ordinary tests (mvn verify), and the long ones (mvn -Pfull verify).</tests.left.out>
+        <test.servers>all</test.servers>
         <test.jvm />
       </properties>
     </profile>
@@ -580,6 +543,8 @@
       </activation>
       <properties>
         <chosen.tests>!campaign</chosen.tests>
+        <tests.left.out>Only the named tests have run.</tests.left.out>
+        <test.servers>all</test.servers>
         <test.jvm />
       </properties>
     </profile>
@@ -592,19 +557,83 @@
       </properties>
     </profile>
 
-    <!-- mvn -Pwarnings test-compile: reports all warnings. The normal build stops at the first file that has one. -->
+    <!-- mvn -Pchecks test-compile: checks format and style, and compiles with Error Prone and NullAway. That takes as
+         long as the ordinary tests. With -Dmaven.compiler.failOnWarning=false, it reports the warnings of all files. -->
     <profile>
-      <id>warnings</id>
-      <properties>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
+      <id>checks</id>
       <build>
-        <!-- A separate folder, so that the normal build doesn't reuse classes that have warnings. -->
-        <directory>${project.basedir}/target/warnings</directory>
+        <!-- A separate folder, so that the unchecked classes of the normal build are not reused. -->
+        <directory>${project.basedir}/target/checks</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>style</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.pharos</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
 
-    <!-- mvn -Pquick package (or install): builds the programs and libraries without checks and tests. -->
+    <!-- mvn -Pquick package (or install): builds the programs and libraries without tests. -->
     <profile>
       <id>quick</id>
       <properties>
@@ -612,21 +641,12 @@
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.test.skip>true</maven.test.skip>
         <lint>none</lint>
-        <checks.main />
-        <checks.tests />
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
       <build>
-        <!-- A separate folder, so that the normal build doesn't reuse these unchecked classes. -->
+        <!-- A separate folder, so that the normal build doesn't reuse classes that have warnings. -->
         <directory>${project.basedir}/target/quick</directory>
         <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <!-- Keeps Maven from downloading the compiler checks. -->
-              <annotationProcessorPaths combine.self="override" />
-            </configuration>
-          </plugin>
           <!-- Source jars, for the editors of users who install the libraries. The launchers' build ends before this
                phase. -->
           <plugin>
@@ -765,12 +785,10 @@
         <!-- The module with the campaign sets this to false. -->
         <maven.test.skip>true</maven.test.skip>
         <lint>none</lint>
-        <checks.main />
-        <checks.tests />
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
       <build>
-        <!-- A separate folder, so that the normal build doesn't reuse these unchecked classes. -->
+        <!-- A separate folder, so that the normal build doesn't reuse classes that have warnings. -->
         <directory>${project.basedir}/target/simulation</directory>
       </build>
     </profile>

@@ -43,7 +43,8 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
     static CommandGroup services() {
         return new CommandGroup(
                 "services",
-                "Shows and manages the services in a registry. Variables such as ETCDCTL_ENDPOINTS set the flags\nfor the connection, too; a flag beats them.",
+                "Shows and manages the services in a registry.\n"
+                        + "Variables such as ETCDCTL_ENDPOINTS set the flags for the connection, too; a flag beats them.",
                 ServicesContext.FLAGS,
                 List.of(
                         new ListServicesCommand(),

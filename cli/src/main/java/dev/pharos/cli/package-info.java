@@ -1,4 +1,7 @@
-/** The command {@code pharos}, as far as it starts neither a member nor an agent. The subpackages have its commands, and those of etcd's tools. */
+/**
+ * The command {@code pharos}, as far as it starts neither a member nor an agent. The subpackages have its commands, and
+ * those of etcd's tools.
+ */
 @NullMarked
 package dev.pharos.cli;
 

@@ -69,7 +69,8 @@ public final class ClientBuilder {
     }
 
     /**
-     * Reads the endpoints, the TLS files, the credentials and the timeouts from the variables of {@code etcdctl}, as far as they are set; see {@link ConnectionFlags}.
+     * Reads the endpoints, the TLS files, the credentials and the timeouts from the variables of {@code etcdctl}, as
+     * far as they are set; see {@link ConnectionFlags}.
      *
      * @param environment usually {@code System.getenv()}
      */

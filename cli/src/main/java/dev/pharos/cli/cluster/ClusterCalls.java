@@ -117,7 +117,9 @@ final class ClusterCalls implements AutoCloseable {
         }
     }
 
-    /** Returns the address of a voter that knows a leader; that of the member {@code avoided} only if there is no other. */
+    /**
+     * Returns the address of a voter that knows a leader; that of the member {@code avoided} only if there is no other.
+     */
     String findContact(String avoided) throws IOException, InterruptedException {
         List<LocalMember> candidates = new ArrayList<>(folder.members());
         candidates.removeIf(member -> !member.isAwake());

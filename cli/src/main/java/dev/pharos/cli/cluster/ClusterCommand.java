@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 /** A command of {@code pharos cluster}. */
 public final class ClusterCommand implements Command {
     public static final String SUMMARY = """
-            Runs a cluster on this machine. All is in one folder, DIR: DIR/NAME/data has the data of a member, DIR/NAME/log
-            its log, and DIR/removed the files of former members. ". DIR/env" points etcdctl and the other clients at it.
+            Runs a cluster on this machine. All is in one folder, DIR: DIR/NAME/data has the data of a member,
+            DIR/NAME/log its log, and DIR/removed the files of former members.
+            ". DIR/env" points etcdctl and the other clients at the cluster.
             A command succeeds if what you asked for is so, so you can repeat it.""";
 
     /** The flags of all commands. */
@@ -68,7 +69,8 @@ public final class ClusterCommand implements Command {
                                 "start",
                                 "[COUNT | NAME...] [-- FLAG...]",
                                 "Creates a cluster, or starts the members that don't run\n"
-                                        + "A new cluster has COUNT members (3; at most 7), m1 and so on. They get the FLAGs at every start.",
+                                        + "A new cluster has COUNT members (3; at most 7), m1 and so on.\n"
+                                        + "They get the FLAGs at every start.",
                                 Flag.bool(
                                         "secure",
                                         "with TLS and a user root; certificates and password are in DIR/security")),
@@ -150,7 +152,8 @@ public final class ClusterCommand implements Command {
                         new CommandSyntax(
                                 "restore",
                                 "FILE [COUNT]",
-                                "Starts the stopped cluster, or a new one, from a backup\nThe former data is kept in DIR/removed."),
+                                "Starts the stopped cluster, or a new one, from a backup\n"
+                                        + "The former data is kept in DIR/removed."),
                         1,
                         2,
                         ClusterOperations::restore),

@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * A member with its folder and its process. The process is known by its id and its start time, so that no other process gets a signal.
+ * A member with its folder and its process. The process is known by its id and its start time, so that no other process
+ * gets a signal.
  *
  * @param folder has the name of the member
  */

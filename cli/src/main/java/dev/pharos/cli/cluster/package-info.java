@@ -1,4 +1,6 @@
-/** The commands of {@code pharos cluster}, which run a cluster on this machine. The members are processes of their own. */
+/**
+ * The commands of {@code pharos cluster}, which run a cluster on this machine. The members are processes of their own.
+ */
 @NullMarked
 package dev.pharos.cli.cluster;
 

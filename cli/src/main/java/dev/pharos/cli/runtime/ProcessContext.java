@@ -79,8 +79,9 @@ public record ProcessContext(
     }
 
     /**
-     * A cold JVM needs about a second of processor time for its first call with TLS. If it has to wait for a processor most of the time, it would miss timeouts that suit etcd's tools.
-     * Linux counts how long this thread has run, and how long it has waited to run.
+     * A cold JVM needs about a second of processor time for its first call with TLS. If it has to wait for a processor
+     * most of the time, it would miss timeouts that suit etcd's tools. Linux counts how long this thread has run, and
+     * how long it has waited to run.
      */
     private static int readSlowdown() {
         try (InputStream in = new FileInputStream("/proc/thread-self/schedstat")) {

@@ -47,7 +47,8 @@ public final class GrantServiceCommand implements Command {
                 "grant",
                 "SERVICE [--calls OTHER...]",
                 "Creates the user and the role of a service, with the narrowest grants\n"
-                        + "The user may register the service and call the others. It needs root. Repeat it to add grants.",
+                        + "The user may register the service and call the others. Run this as root.\n"
+                        + "Repeat it to add grants.",
                 Flag.strings("calls", "", "services that it calls"),
                 Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
                 Flag.strings("reads", "", "prefixes that it may read, such as config/orders/"),

@@ -32,7 +32,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** A directory with a {@code bin/pharos} that starts the programs of this build, and the members that were started there. */
+/**
+ * A directory with a {@code bin/pharos} that starts the programs of this build, and the members that were started
+ * there.
+ */
 final class ClusterShell implements AutoCloseable {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

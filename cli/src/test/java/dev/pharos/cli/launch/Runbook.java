@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the shell commands of one section of {@code docs/operate/operations.md}, as one text for each indented block. */
+/**
+ * Reads the shell commands of one section of {@code docs/operate/operations.md}, as one text for each indented block.
+ */
 final class Runbook {
     private static final Path DOCUMENT =
             Path.of("..", "docs", "operate", "operations.md").toAbsolutePath().normalize();

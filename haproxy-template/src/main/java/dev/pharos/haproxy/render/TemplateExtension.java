@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The functions and filters for templates, in addition to those of the engine. {@code docs/use/haproxy.md} describes them.
+ * The functions and filters for templates, in addition to those of the engine. {@code docs/use/haproxy.md} describes
+ * them.
  */
 final class TemplateExtension extends AbstractExtension {
     private static final Gson JSON = new GsonBuilder()

@@ -129,9 +129,9 @@ public final class MemberTls implements AutoCloseable {
     /** Warns if the peer port is a way around authentication. Call it when that is found to be enabled. */
     public void warnOfOpenPeerPort() {
         if (hasOpenPeerPort()) {
-            log.warn(
-                            "authentication is enabled, but the peer port needs no certificate: whatever reaches it controls"
-                                    + " the cluster; use https peer URLs and --peer-trusted-ca-file, see docs/operate/security.md")
+            log.warn("authentication is enabled, but the peer port needs no certificate: whatever reaches it"
+                            + " controls the cluster; use https peer URLs and --peer-trusted-ca-file,"
+                            + " see docs/operate/security.md")
                     .write();
         }
     }

@@ -1,4 +1,5 @@
 package dev.pharos.testservers;
+import org.junit.jupiter.api.Tag;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Runs all tests of a class against Pharos, and then against the installed etcd. If etcd isn't installed, its tests are
- * reported as skipped.
+ * reported as skipped. In the build of Pharos, the run against etcd is one of the long tests.
  *
  * <pre>{@code
  * @EveryServer
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
+@Tag("every-server")
 @ClassTemplate
 @ExtendWith(EachServerExtension.class)
 public @interface EveryServer {}

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds and runs the applications in docs/use/client.md outside of this source tree, with a separate local repository. */
+/**
+ * Builds and runs the applications in docs/use/client.md outside of this source tree, with a separate local repository.
+ */
 @Timeout(600)
 @Tag("long")
 final class ApplicationsTest {

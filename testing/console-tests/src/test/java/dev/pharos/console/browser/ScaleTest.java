@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A million keys, and a flood of changes. It prints the browser's figures; {@code testing/benchmarks/console-load} has the
- * server's.
+ * A million keys, and a flood of changes. It prints the browser's figures; {@code testing/benchmarks/console-load} has
+ * the server's.
  */
 @Tag("long")
 class ScaleTest {

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A class archive (CDS) of the server, as its launcher makes one. It halves the processor time of a start, and tests start hundreds of servers. All test JVMs of a module share it, in {@code target/server-archive}.
+ * A class archive (CDS) of the server, as its launcher makes one. It halves the processor time of a start, and tests
+ * start hundreds of servers. All test JVMs of a module share it, in {@code target/server-archive}.
  */
 final class ServerArchive {
     private static final String TRAINING = "dev.pharos.server.training.ServerTrainingRun";

@@ -26,7 +26,11 @@ public final class TestSummary {
 
     private TestSummary() {}
 
-    /** @param arguments the folder of {@link TestRecorder}, and a sentence about the tests that this run leaves out */
+    /**
+     * Deletes the records of the last run, and prepares the summary.
+     *
+     * @param arguments the folder of {@link TestRecorder}, and a sentence about the tests that this run leaves out
+     */
     public static void main(String... arguments) throws IOException {
         Path folder = Files.createDirectories(Path.of(arguments[0]));
         for (Path old : files(folder)) {
