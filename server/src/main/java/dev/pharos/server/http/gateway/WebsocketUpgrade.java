@@ -13,7 +13,7 @@ import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
-import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Upgrades a connection to a WebSocket for one gateway call, when the upgrade request has ended. */
 // A failed write shows as the end of the channel.
@@ -37,7 +37,8 @@ final class WebsocketUpgrade implements ExchangeListener, ProtocolUpgrade {
         return head.isGet()
                 && head.header("Upgrade").filter("websocket"::equalsIgnoreCase).isPresent()
                 && head.header("Connection")
-                        .filter(values -> values.toLowerCase(Locale.ROOT).contains("upgrade"))
+                        .filter(values ->
+                                Stream.of(values.split(",")).map(String::trim).anyMatch("upgrade"::equalsIgnoreCase))
                         .isPresent();
     }
 
