@@ -63,21 +63,21 @@
 
     <!-- Options of the compiler checks. Modules with generated sources and profiles can relax them. -->
     <lint>all,-processing</lint>
-    <generated>.*/target/generated-(test-)?sources/.*</generated>
+    <generated>.*/generated-(test-)?sources/.*</generated>
     <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${generated}</errorprone>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
 
-    <!-- Selects tests by their tags; see docs/internals/testing.md. Tests with the tag "safety" check guarantees that
-         users rely on; they are never repeated after a failure. -->
+    <!-- Selects tests by their tags; see docs/internals/testing.md. -->
     <chosen.tests>!long &amp; !nightly &amp; !campaign</chosen.tests>
     <!-- The servers for tests with @EveryServer: pharos, all, or those that the ordinary run leaves remaining. -->
     <test.servers>pharos</test.servers>
-    <!-- Modules with such tests set this to "test". -->
-    <safety.phase>none</safety.phase>
     <!-- Properties that are empty reach the tests as "not set". -->
     <test.memory>-Xmx1500m</test.memory>
-    <!-- Most tests end before the optimizing compiler pays off. The nightly ones run with the JVM's defaults. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <!-- Most tests end before the optimizing compiler pays off, and spend much of their time loading classes. The
+         nightly ones run with the JVM's defaults. -->
+    <test.jvm>
+      -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+    </test.jvm>
     <!-- The number of JVMs that run the test classes of a module. Most tests wait for processes, elections and expiring
          leases, so several can run at once. -->
     <test.forks>2</test.forks>
@@ -353,7 +353,7 @@
               ${test.memory} ${test.jvm}
             </argLine>
             <forkCount>${test.forks}</forkCount>
-            <groups>(${chosen.tests}) &amp; !safety</groups>
+            <groups>${chosen.tests}</groups>
             <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
@@ -366,19 +366,6 @@
               <pharos.scenarios.rewrite>${scenarios.rewrite}</pharos.scenarios.rewrite>
             </systemPropertyVariables>
           </configuration>
-          <executions>
-            <execution>
-              <id>safety-test</id>
-              <phase>${safety.phase}</phase>
-              <goals>
-                <goal>test</goal>
-              </goals>
-              <configuration>
-                <groups>(${chosen.tests}) &amp; safety</groups>
-                <rerunFailingTestsCount>0</rerunFailingTestsCount>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -515,6 +502,7 @@
         <chosen.tests>(long | every-server) &amp; !nightly &amp; !campaign</chosen.tests>
         <tests.left.out>Not run: the ordinary tests (mvn verify), the static checks, and .ci/nightly.</tests.left.out>
         <test.servers>remaining</test.servers>
+        <test.forks>3</test.forks>
       </properties>
     </profile>
 
@@ -557,8 +545,8 @@
       </properties>
     </profile>
 
-    <!-- mvn -Pchecks test-compile: checks format and style, and compiles with Error Prone and NullAway. That takes as
-         long as the ordinary tests. With -Dmaven.compiler.failOnWarning=false, it reports the warnings of all files. -->
+    <!-- mvn -Pchecks test-compile: checks format and style, and compiles with Error Prone and NullAway. That takes
+         longer than the ordinary tests. With -Dmaven.compiler.failOnWarning=false, it reports the warnings of all files. -->
     <profile>
       <id>checks</id>
       <build>

@@ -16,7 +16,7 @@
   <description>A process for each machine: an etcd endpoint, DNS for services, and registration for other programs.</description>
 
   <properties>
-    <safety.phase>test</safety.phase>
+    <suite.phase>none</suite.phase>
   </properties>
 
   <dependencies>
@@ -122,6 +122,32 @@
             <element>${project.basedir}/../client/target/test-classes</element>
           </additionalClasspathElements>
         </configuration>
+        <!-- A suite has no tags, so that class has an execution of its own. -->
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/ThroughTheAgentTest.java</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>through-the-agent</id>
+            <phase>${suite.phase}</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <test>ThroughTheAgentTest</test>
+              <groups>${suite.tests}</groups>
+              <systemPropertyVariables>
+                <pharos.test.servers>${suite.servers}</pharos.test.servers>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- The folder that bin/pharos agent starts from. The manifest of our jar lists the others. -->
       <plugin>
@@ -156,4 +182,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <suite.phase>test</suite.phase>
+        <suite.tests>!long &amp; !nightly</suite.tests>
+        <suite.servers>pharos</suite.servers>
+      </properties>
+    </profile>
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <suite.phase>test</suite.phase>
+        <suite.tests>!campaign</suite.tests>
+        <suite.servers>all</suite.servers>
+      </properties>
+    </profile>
+  </profiles>
 </project>

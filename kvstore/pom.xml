@@ -15,10 +15,6 @@
   <name>Pharos Key-Value Store</name>
   <description>The replicated key-value store: MVCC, leases, watches, members. A library without a network.</description>
 
-  <properties>
-    <safety.phase>test</safety.phase>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>

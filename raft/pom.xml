@@ -15,10 +15,6 @@
   <name>Pharos Raft</name>
   <description>Consensus: a pure Raft core, its durable log, and the node that drives both.</description>
 
-  <properties>
-    <safety.phase>test</safety.phase>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -16,7 +16,6 @@
   <description>Locks, elections, queues, topics and more, on the API of etcd.</description>
 
   <properties>
-    <safety.phase>test</safety.phase>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>

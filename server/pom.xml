@@ -15,10 +15,6 @@
   <name>Pharos Server</name>
   <description>The server: a member that every etcd v3 client takes for etcd.</description>
 
-  <properties>
-    <safety.phase>test</safety.phase>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>

@@ -22,6 +22,7 @@ import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.xbill.DNS.Type;
 
 /** The names of services, asked by dnsjava's client, the JDK's and dig. */
 @Timeout(120)
+@Tag("long")
 class DnsTest {
     private static LocalCluster cluster;
     private static LocalCluster remote;

@@ -20,7 +20,6 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Compares the agent with Consul, and lets glibc ask it. */
-@Tag("long")
 @Timeout(240)
 class OtherResolversTest {
     /** Id, address, port, tags and whether it passes its check. */
@@ -50,6 +49,7 @@ class OtherResolversTest {
             "orders.unknown");
 
     @Test
+    @Tag("nightly")
     void the_answers_are_those_of_consul(@TempDir Path folder) throws Exception {
         Optional<String> program = TestAgent.findProgram("consul");
         Assumptions.assumeTrue(program.isPresent(), "this test needs Consul 1.7 in PATH; conda-forge has it");
@@ -122,6 +122,7 @@ class OtherResolversTest {
      * glibc only asks port 53 of the servers in its file, so this runs in namespaces of its own, from a copy on disk.
      */
     @Test
+    @Tag("long")
     void glibc_resolves_a_service(@TempDir Path folder) throws Exception {
         Assumptions.assumeTrue(
                 TestAgent.run("sh", "-c", "unshare -rnm ip link set lo up && echo works")

@@ -24,6 +24,7 @@ import org.xbill.DNS.Type;
 
 /** Programs are registered through files and the API. A listening socket stands for each. */
 @Timeout(180)
+@Tag("long")
 class RegistrationTest {
     private static LocalCluster cluster;
     private static Client client;
@@ -132,7 +133,6 @@ class RegistrationTest {
     }
 
     @Test
-    @Tag("long")
     void programs_stay_registered_and_up_through_a_kill_and_a_restart_of_the_agent() throws Exception {
         TestAgent agent = TestAgent.in(folder);
         List<String> values = new CopyOnWriteArrayList<>();

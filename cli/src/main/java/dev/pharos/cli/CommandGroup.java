@@ -44,7 +44,7 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
         return new CommandGroup(
                 "services",
                 "Shows and manages the services in a registry.\n"
-                        + "Variables such as ETCDCTL_ENDPOINTS set the flags for the connection, too; a flag beats them.",
+                        + "Variables such as ETCDCTL_ENDPOINTS set the connection, too; a flag beats them.",
                 ServicesContext.FLAGS,
                 List.of(
                         new ListServicesCommand(),

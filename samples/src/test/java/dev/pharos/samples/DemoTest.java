@@ -21,7 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 /** Runs the demo as a program. */
 @Timeout(300)
 @EnabledOnOs({OS.LINUX, OS.MAC})
-@Tag("long")
+@Tag("nightly")
 final class DemoTest {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -13,10 +13,12 @@ import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests every metric that only changes in a cluster with several members. */
+@Tag("long")
 class ClusterMetricsTest {
     @TempDir
     private Path home;

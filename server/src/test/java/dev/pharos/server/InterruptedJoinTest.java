@@ -12,11 +12,13 @@ import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("long")
 class InterruptedJoinTest {
     /** A URL where nothing listens, so that the other members can't connect to the new one first. */
     private static final String UNREACHABLE_URL = "http://127.0.0.1:1";

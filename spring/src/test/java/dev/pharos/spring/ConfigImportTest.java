@@ -26,6 +26,7 @@ import org.springframework.context.annotation.Bean;
 
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class ConfigImportTest extends ApplicationFixture {
     private static final String IMPORT = "spring.config.import=pharos:";
 
@@ -137,7 +138,6 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("long")
     void a_manual_refresh_reads_the_latest_values_and_keeps_them_during_an_outage() {
         ApplicationContext application = start(Beans.class, IMPORT, "pharos.config.watch.enabled=false");
         assertThat(application.getBeansOfType(ConfigRefresher.class)).isEmpty();

@@ -1,4 +1,5 @@
 package dev.pharos.cli.cluster;
+import java.net.InetAddress;
 
 import static dev.pharos.cli.runtime.RunningCommand.getResponse;
 
@@ -90,7 +91,7 @@ final class ClusterCalls implements AutoCloseable {
 
     /** Returns whether a member answers clients, if only with a refusal. */
     boolean serves(LocalMember member) throws InterruptedException {
-        try (Socket probe = new Socket(ClusterFolder.HOST, member.clientPort())) {
+        try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), member.clientPort())) {
             // A client that finds no listener would back off, and notice it late.
             probe.shutdownOutput();
             getResponse(rpc(member.clientUrl(), "").maintenance().status(StatusRequest.getDefaultInstance(), timeout));

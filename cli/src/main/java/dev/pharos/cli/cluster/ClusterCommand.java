@@ -37,6 +37,10 @@ public final class ClusterCommand implements Command {
                     .withShorthand('w'),
             CommonFlags.OUTPUT);
 
+    private static final String START = """
+            Creates a cluster, or starts the members that don't run
+            A new cluster has COUNT members (3; at most 7), m1 and so on. They get the FLAGs at every start.""";
+
     private static final Flag LEARNER = Flag.bool("learner", "the member doesn't vote until you promote it");
     private static final int MANY = Integer.MAX_VALUE;
 
@@ -68,10 +72,8 @@ public final class ClusterCommand implements Command {
                         new CommandSyntax(
                                 "start",
                                 "[COUNT | NAME...] [-- FLAG...]",
-                                "Creates a cluster, or starts the members that don't run\n"
-                                        + "A new cluster has COUNT members (3; at most 7), m1 and so on.\n"
-                                        + "They get the FLAGs at every start.",
-                                Flag.bool(
+                                START,
+Flag.bool(
                                         "secure",
                                         "with TLS and a user root; certificates and password are in DIR/security")),
                         0,

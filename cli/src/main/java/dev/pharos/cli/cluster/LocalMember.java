@@ -111,7 +111,7 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     }
 
     static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getByName(ClusterFolder.HOST))) {
+        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return probe.isBound();
         } catch (IOException taken) {
             return false;

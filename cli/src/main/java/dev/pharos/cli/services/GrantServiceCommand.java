@@ -39,6 +39,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code grant}: creates the user and the role of a service. It only adds, so it can be repeated. */
 public final class GrantServiceCommand implements Command {
+    private static final String SUMMARY = """
+            Creates the user and the role of a service, with the narrowest grants
+            The user may register the service and call the others. Run this as root. Repeat it to add grants.""";
+
     private static final String PASSWORD_FILE = "new-password-file";
 
     @Override
@@ -46,10 +50,8 @@ public final class GrantServiceCommand implements Command {
         return new CommandSyntax(
                 "grant",
                 "SERVICE [--calls OTHER...]",
-                "Creates the user and the role of a service, with the narrowest grants\n"
-                        + "The user may register the service and call the others. Run this as root.\n"
-                        + "Repeat it to add grants.",
-                Flag.strings("calls", "", "services that it calls"),
+                SUMMARY,
+Flag.strings("calls", "", "services that it calls"),
                 Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
                 Flag.strings("reads", "", "prefixes that it may read, such as config/orders/"),
                 Flag.string(

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code defrag}, {@code backup} and {@code hashkv} with data directories of Pharos and etcd. */
 @Timeout(300)
+@Tag("long")
 class DataDirCommandsTest {
     private static final int LARGE = 200_000;
 

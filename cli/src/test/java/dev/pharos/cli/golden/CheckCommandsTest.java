@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code check datascale}. {@code check perf} takes a minute, so only its errors are tested. */
 @Timeout(120)
+@Tag("long")
 final class CheckCommandsTest {
     @TempDir
     private Path folder;

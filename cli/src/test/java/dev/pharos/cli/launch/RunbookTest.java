@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the runbooks in {@code docs/operate/operations.md}, and checks the results. */
 @Timeout(600)
-@Tag("long")
+@Tag("nightly")
 class RunbookTest {
     private static final int KEYS = 20;
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");

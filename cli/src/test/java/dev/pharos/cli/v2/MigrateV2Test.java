@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 final class MigrateV2Test {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -228,7 +229,6 @@ final class MigrateV2Test {
                 .isZero();
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void watch_follows_all_kinds_of_changes_until_the_cut_over(Server server) throws Exception {

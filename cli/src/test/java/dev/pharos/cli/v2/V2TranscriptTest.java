@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * marks a command, {@code |} standard output, {@code !} standard error, and {@code ?} an exit code other than 0.
  */
 @Timeout(120)
+@Tag("long")
 final class V2TranscriptTest {
     private static final String COMMAND = "$ etcdctl ";
     private static final String URL = "CLIENT_URL";
@@ -34,14 +35,12 @@ final class V2TranscriptTest {
         assertThat(play(name, V2Tool.OURS, server)).isEqualTo(Files.readString(file(name), ISO_8859_1));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"guides, ETCD", "users, PHAROS", "users, ETCD"})
     void all_other_commands_print_what_the_original_prints(String name, Server server) throws Exception {
         assertThat(play(name, V2Tool.OURS, server)).isEqualTo(Files.readString(file(name), ISO_8859_1));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"guides", "keys", "users"})
     void the_files_hold_what_the_original_prints(String name) throws Exception {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whatever one service writes, the real HAProxy accepts the configuration, and the sections, ports and routes of the
  * others stay as they are. For a longer run, use {@code -Dhostile.rounds=5000}.
  */
+@Tag("long")
 final class HostileServiceTest {
     private static final int ROUNDS = Integer.getInteger("hostile.rounds", 100);
     private static final String PROGRAM = "\nglobal\n master-worker\nprogram p\n command id\nbackend rest";

@@ -14,12 +14,14 @@ import dev.pharos.server.embedded.LocalCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills the disk with the configuration, while HAProxy uses prepared server slots because it can't add servers. */
 @Timeout(120)
+@Tag("long")
 final class DiskFullTest {
     private static final String SERVICE = "orders";
 

@@ -27,12 +27,14 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs databases of a real etcd, and checks ours with etcd's tools. */
 @Timeout(300)
+@Tag("long")
 class RealEtcdSnapshotTest {
     private static final int DIGEST_BYTES = 32;
 

@@ -24,12 +24,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests many concurrent writers while the leadership is transferred again and again. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("long")
 class RaftStressTest {
     private static final int WRITERS = 8;
     private static final int EACH = 2_500;

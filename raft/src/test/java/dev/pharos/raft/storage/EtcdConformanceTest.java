@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the log of an etcd that was killed, and lets etcd start from a log that this module has written. */
 @Timeout(120)
+@Tag("long")
 class EtcdConformanceTest {
     private static final int KEYS = 130;
 

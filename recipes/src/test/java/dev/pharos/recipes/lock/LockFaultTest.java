@@ -27,12 +27,14 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks on a cluster of three members, some of which stop and restart. */
 @Timeout(240)
+@Tag("long")
 final class LockFaultTest {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofSeconds(200);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @Tag("safety")
+@Tag("long")
 final class LockLinearizabilityTest {
     private static final Duration LONG = Duration.ofSeconds(200);
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens, certificates, revocations and the audit log on running members. */
 @Timeout(120)
+@Tag("long")
 class AuthTest {
     private static final String APP = "permType: READWRITE key: 'app/' range_end: 'app0'";
     private static final String REVOKE_APP = "role: 'app' key: 'app/' range_end: 'app0'";
@@ -226,7 +227,6 @@ class AuthTest {
     }
 
     @Test
-    @Tag("long")
     void ten_thousand_logins_at_once_all_succeed() throws Exception {
         // One check each would take ten minutes.
         start(1, "--bcrypt-cost=10");

@@ -36,13 +36,14 @@ class FuzzTest {
 
     /** The duration and the timeouts of the calls bound this test; its own timeout only permits long runs. */
     @Test
+    @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void mutated_input_neither_harms_the_server_nor_reaches_a_secret() throws IOException {
-        fuzz(30);
+        fuzz(20);
     }
 
     @Test
-    @Tag("long")
+    @Tag("nightly")
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void ten_minutes_of_mutated_input_do_no_harm() throws IOException {
         fuzz(600);

@@ -9,12 +9,14 @@ import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.server.embedded.LocalCluster;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a member's log says about the trust between members. */
 @Timeout(180)
+@Tag("long")
 class PeerTrustTest {
     private static final String OPEN_PORT = "the peer port needs no certificate";
 

@@ -34,13 +34,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Floods every method of the service descriptors, as a user and as a stranger: with the largest requests and with very
  * many, compressed and never read. They would take several times the heap. Meanwhile, another user must be served.
  * {@code -Dpharos.flood.only=.*Put} chooses methods.
  */
-@Tag("long")
 @Timeout(300)
 class TenantIsolationTest {
     private static final int CONNECTIONS = 3;
@@ -131,7 +131,16 @@ class TenantIsolationTest {
         return methods().keySet().stream().filter(name -> name.matches(System.getProperty("pharos.flood.only", ".*")));
     }
 
+    /** The methods that hold the most for a caller. */
     @ParameterizedTest
+    @Tag("long")
+    @ValueSource(strings = {"etcdserverpb.KV/Txn", "v3electionpb.Election/Campaign"})
+    void a_flood_of_a_costly_method_harms_only_its_sender(String name) throws IOException {
+        a_flood_of_one_method_harms_only_its_sender(name);
+    }
+
+    @ParameterizedTest
+    @Tag("nightly")
     @MethodSource("methodNames")
     void a_flood_of_one_method_harms_only_its_sender(String name) throws IOException {
         MethodDescriptor<?, ?> method = methods().get(name);
@@ -239,6 +248,7 @@ class TenantIsolationTest {
     }
 
     @Test
+    @Tag("long")
     void reads_that_are_larger_than_the_store_suggests_harm_only_their_sender() throws IOException {
         String large = "value: '" + FILLING.toStringUtf8() + "'";
         for (int i = 0; i < 10; i++) {
@@ -267,6 +277,7 @@ class TenantIsolationTest {
     }
 
     @Test
+    @Tag("long")
     void strangers_with_many_idle_calls_keep_nobody_from_logging_in() throws IOException {
         try (CallFlood flood = new CallFlood(proxy.port(), source, "")) {
             for (int i = 0; i < 400; i++) {
@@ -277,6 +288,7 @@ class TenantIsolationTest {
     }
 
     @Test
+    @Tag("long")
     void long_keys_end_before_they_raise_the_alarm() {
         String outcome = "OK";
         for (int i = 0; outcome.equals("OK"); i++) {

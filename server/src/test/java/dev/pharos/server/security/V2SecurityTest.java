@@ -12,12 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The v2 API of a member whose v3 authentication is enabled. Its own users are compared with etcd's elsewhere. */
 @Timeout(120)
+@Tag("long")
 class V2SecurityTest {
 
     private static final String APP = "permType: READWRITE key: '/app/' range_end: '/app0'";

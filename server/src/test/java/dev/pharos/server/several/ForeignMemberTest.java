@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A member of another cluster that tries to connect to one of ours is rejected, and logs the reason.
  */
 @Timeout(180)
+@Tag("long")
 class ForeignMemberTest {
     private static final String REFUSED = "request sent was ignored by remote peer due to cluster ID mismatch";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * except for times and ids. For other or longer runs, use {@code -Dpharos.v2.seed=N -Dpharos.v2.steps=N}.
  */
 @Timeout(600)
+@Tag("long")
 class V2DifferentialTest {
 
     private static final long SEED = Long.getLong("pharos.v2.seed", 1);
@@ -187,7 +188,6 @@ class V2DifferentialTest {
     }
 
     @Test
-    @Tag("long")
     void the_history_ends_at_the_same_index() {
         for (int i = 0; i < 1010; i++) {
             same("PUT", "/keys/k", "value=" + i);
@@ -199,7 +199,6 @@ class V2DifferentialTest {
     }
 
     @Test
-    @Tag("long")
     void users_and_roles_get_the_same_responses() {
         for (String line : authRequests()) {
             String[] words = (line + " ").split(" ", 4);
@@ -223,7 +222,6 @@ class V2DifferentialTest {
     }
 
     @Test
-    @Tag("long")
     void members_and_statistics_get_the_same_responses() {
         for (String path : List.of("/members/x", "/nothing", "/stats/nothing")) {
             same("GET", path, "");

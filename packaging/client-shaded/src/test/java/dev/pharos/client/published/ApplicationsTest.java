@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Builds and runs the applications in docs/use/client.md outside of this source tree, with a separate local repository.
  */
 @Timeout(600)
-@Tag("long")
+@Tag("nightly")
 final class ApplicationsTest {
     private static final String VERSION = "0.1.0-SNAPSHOT";
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the simulation itself: it must find deliberate bugs. */
-@Tag("long")
+@Tag("nightly")
 final class MutationTest {
     private static final int SEEDS = 2000;
     private static final Path MUTATIONS = Path.of("src/test/resources/mutations");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two services, a gateway and three members, each a process of its own. */
-@Tag("long")
+@Tag("nightly")
 @Timeout(600)
 class SpringSamplesTest {
     private static final String NO_RETRY = "--spring.cloud.loadbalancer.retry.enabled=false";

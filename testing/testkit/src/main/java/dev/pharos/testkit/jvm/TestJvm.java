@@ -38,6 +38,7 @@ public final class TestJvm {
 
     static List<String> start(String... options) {
         List<String> command = new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         command.add("-Djava.library.path=" + NativeFolder.path());
         command.addAll(List.of(options));
         return command;

@@ -61,7 +61,7 @@ public final class TestSummary {
                 String[] fields = line.split("\t", -1);
                 if (fields[0].equals("time")) {
                     times.add(fields);
-                } else {
+                } else if (fields[0].equals("skipped")) {
                     skipped.computeIfAbsent(
                                     fields[1].replaceFirst("^(Assumption failed: )?(skipped: )?", ""),
                                     reason -> new TreeSet<>())

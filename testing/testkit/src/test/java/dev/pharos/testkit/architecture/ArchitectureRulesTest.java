@@ -159,7 +159,7 @@ class ArchitectureRulesTest {
 
         assertThatCode(() -> ArchitectureRules.of(TIDY).check(module(TIDY))).doesNotThrowAnyException();
         assertBroken(ArchitectureRules.of(TIDY).fairShares(), TIDY)
-                .hasMessageContaining("low/Epic.java holds 18 of 171 lines")
+                .hasMessageContaining("low/Epic.java holds 18 of 160 lines")
                 .hasMessageNotContaining("low/Word0.java");
     }
 

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the search with the brute-force check, and runs it on histories that are linearizable by construction. */
+@Tag("long")
 final class CrossCheckTest {
     private static final int HISTORIES = 20_000;
     private static final int SMALL = 7;
