@@ -80,7 +80,7 @@
     </test.jvm>
     <!-- The number of JVMs that run the test classes of a module. Most tests wait for processes, elections and expiring
          leases, so several can run at once. -->
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
     <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
     <tests.left.out>
       Not run: the long tests (mvn -Pfull verify), the static checks (mvn -Pchecks test-compile), and .ci/nightly.
@@ -502,7 +502,6 @@
         <chosen.tests>(long | every-server) &amp; !nightly &amp; !campaign</chosen.tests>
         <tests.left.out>Not run: the ordinary tests (mvn verify), the static checks, and .ci/nightly.</tests.left.out>
         <test.servers>remaining</test.servers>
-        <test.forks>3</test.forks>
       </properties>
     </profile>
 

@@ -16,6 +16,11 @@
   <name>Pharos Client, Shaded</name>
   <description>The client, the recipes and the discovery client in one jar, with all that they need under names of their own.</description>
 
+  <properties>
+    <!-- The JVM must verify the relocated classes. -->
+    <test.jvm />
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>

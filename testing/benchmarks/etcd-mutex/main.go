@@ -1,4 +1,4 @@
-// Command etcd-mutex measures the Mutex of etcd's Go client like "pharos-bench lock" measures DistributedLock: each
+// Command etcd-mutex measures the Mutex of etcd's Go client like "run lock" measures DistributedLock: each
 // contender has its own session and acquires the same lock again as soon as it has released it.
 package main
 

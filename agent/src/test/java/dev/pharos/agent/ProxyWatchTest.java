@@ -168,6 +168,7 @@ final class ProxyWatchTest {
     }
 
     @Test
+    @Tag("long")
     void a_watch_that_requires_a_leader_fails_while_the_cluster_is_away_and_others_wait() throws InterruptedException {
         WatchStream strict = local.with("hasleader", "true").watch(prefix("a"));
         WatchStream patient = local.watch(prefix("a"));
@@ -216,6 +217,7 @@ final class ProxyWatchTest {
     }
 
     @Test
+    @Tag("long")
     void a_million_events_arrive_once_and_in_order_while_connections_break_etcd_9988() throws Exception {
         int watchers = 10;
         int revisions = 1000;

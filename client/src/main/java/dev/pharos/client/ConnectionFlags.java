@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * a variable, as in {@code etcdctl}: {@code --password-file} is {@code ETCDCTL_PASSWORD_FILE}.
  *
  * <p>A flag beats its own variable, and those that would contradict it: with {@code --user}, a token in the environment
- * is ignored.
+ * is ignored. The two flags that begin with {@code insecure} have no variable, because one that was set for a shell
+ * would weaken every program there.
  */
 public final class ConnectionFlags {
     /**
@@ -74,7 +75,7 @@ public final class ConnectionFlags {
     }
 
     /**
-     * Combines flags and variables. An empty value counts as none, so an empty flag switches its variable off.
+     * Combines flags and variables. An empty value counts as none.
      *
      * @param flags the values of the flags that were given, by name
      * @param environment usually {@code System.getenv()}
@@ -83,11 +84,16 @@ public final class ConnectionFlags {
         Map<String, String> values = new HashMap<>();
         for (Definition flag : ALL) {
             String variable = "ETCDCTL_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
-            String fallback = contradicts(flag.name(), flags) ? "" : environment.getOrDefault(variable, "");
-            values.put(flag.name(), flags.getOrDefault(flag.name(), fallback));
+            boolean isIgnored = flag.name().startsWith("insecure") || contradicts(flag.name(), flags);
+            String given = flags.getOrDefault(flag.name(), "");
+            values.put(flag.name(), !given.isEmpty() || isIgnored ? given : environment.getOrDefault(variable, ""));
         }
-        if (!flags.containsKey("user")
-                && !flags.getOrDefault("password-file", "").isEmpty()) {
+        if (flags.getOrDefault("discovery-srv", "").isEmpty()
+                && !values.getOrDefault("endpoints", "").isEmpty()) {
+            values.remove("discovery-srv");
+        }
+        if (flags.getOrDefault("user", "").isEmpty()
+                && !(flags.getOrDefault("password", "") + flags.getOrDefault("password-file", "")).isEmpty()) {
             values.computeIfPresent("user", (name, user) -> user.replaceFirst("(?s):.*", ""));
         }
         return new ConnectionFlags(values);
@@ -222,12 +228,15 @@ public final class ConnectionFlags {
     }
 
     private Credentials login(String user) {
+        if (value("password").isPresent()) {
+            return new Credentials.UserPassword(user, value("password").get());
+        }
         int colon = user.indexOf(':');
-        String name = colon < 0 ? user : user.substring(0, colon);
-        Optional<String> password = value("password")
-                .or(() -> Optional.of(user.substring(colon + 1)).filter(own -> colon >= 0));
-        return password.<Credentials>map(secret -> new Credentials.UserPassword(name, secret))
-                .or(() -> file("password-file").map(file -> new Credentials.PasswordFile(name, file)))
+        if (colon >= 0) {
+            return new Credentials.UserPassword(user.substring(0, colon), user.substring(colon + 1));
+        }
+        return file("password-file")
+                .map(file -> new Credentials.PasswordFile(user, file))
                 .orElseThrow(() -> new IllegalArgumentException("the user " + user
                         + " has no password: write NAME:PASSWORD, or set --password-file or ETCDCTL_PASSWORD_FILE"));
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.channel.TlsOptions;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -40,11 +42,21 @@ final class ConnectionFlagsTest {
         assertThat(with("password-file", "/new").value("password")).isEmpty();
         assertThat(with("password-file", "/new").value("user")).contains("bob");
         assertThat(with("token-file", "/new").value("auth-jwt-token")).isEmpty();
-        assertThat(with("cacert", "/ca").tls().orElseThrow().verification()).isEqualTo(TlsOptions.Verification.CHECKED);
+
         assertThat(ConnectionFlags.of(Map.of("endpoints", "c:1"), Map.of("ETCDCTL_DISCOVERY_SRV", "invalid"))
                         .members())
                 .extracting(ConnectionFlags.Member::url)
                 .containsExactly("c:1");
+    }
+
+    @Test
+    void neither_a_variable_nor_an_empty_flag_weakens_the_connection() {
+        Map<String, String> variables = new HashMap<>(VARIABLES);
+        variables.putAll(Map.of("ETCDCTL_CACERT", "/ca", "ETCDCTL_DISCOVERY_SRV", "invalid"));
+        ConnectionFlags flags = ConnectionFlags.of(Map.of("cacert", ""), variables);
+
+        assertThat(flags.tls()).contains(TlsOptions.defaults().withCaCertificates(Path.of("/ca")));
+        assertThat(flags.members()).extracting(ConnectionFlags.Member::url).containsExactly("a:1", "b:1");
     }
 
     @Test

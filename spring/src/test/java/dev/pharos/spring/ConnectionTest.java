@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,6 +42,7 @@ class ConnectionTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_failed_start_stops_the_embedded_server(@TempDir Path folder) {
         String data = "pharos.embedded.data-dir=" + folder;
         try (ConfigurableApplicationContext first = start(NoBeans.class, EMBEDDED, ANY_PORT, data)) {

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_scheduled_job_is_skipped_while_its_lock_is_kept() {
         start(Nightly.class);
         await().until(() -> Nightly.RUNS.get() == 1);

@@ -43,6 +43,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -206,6 +207,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void the_web_server_outlives_the_wait_for_a_slow_consumer() throws Exception {
         ConfigurableApplicationContext application = startWeb(Web.class, "pharos.discovery.drain-timeout=1m");
         String url = "http://" + orders().get(0).address() + "/hello";
@@ -224,6 +226,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void the_actuator_shows_the_state_and_an_outage_does_not_take_the_application_down() throws Exception {
         ApplicationContext application = startWeb(
                 Web.class,
@@ -306,6 +309,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void an_application_starts_during_an_outage_unless_it_fails_fast() throws InterruptedException {
         cluster.member(0).stop();
         String timeout = "pharos.discovery.timeout=100ms";

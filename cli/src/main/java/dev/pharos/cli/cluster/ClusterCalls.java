@@ -1,5 +1,4 @@
 package dev.pharos.cli.cluster;
-import java.net.InetAddress;
 
 import static dev.pharos.cli.runtime.RunningCommand.getResponse;
 
@@ -24,6 +23,7 @@ import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;

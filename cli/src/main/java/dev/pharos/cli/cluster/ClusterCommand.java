@@ -25,7 +25,7 @@ public final class ClusterCommand implements Command {
             Runs a cluster on this machine. All is in one folder, DIR: DIR/NAME/data has the data of a member,
             DIR/NAME/log its log, and DIR/removed the files of former members.
             ". DIR/env" points etcdctl and the other clients at the cluster.
-            A command succeeds if what you asked for is so, so you can repeat it.""";
+            A command succeeds if what you asked for is so. You can repeat it, but name the member for add and join.""";
 
     /** The flags of all commands. */
     public static final List<Flag> FLAGS = List.of(
@@ -73,7 +73,7 @@ public final class ClusterCommand implements Command {
                                 "start",
                                 "[COUNT | NAME...] [-- FLAG...]",
                                 START,
-Flag.bool(
+                                Flag.bool(
                                         "secure",
                                         "with TLS and a user root; certificates and password are in DIR/security")),
                         0,

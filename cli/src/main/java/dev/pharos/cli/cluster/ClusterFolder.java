@@ -70,6 +70,9 @@ final class ClusterFolder {
                 || Set.of(REMOVED, "security", "flags", "token", "env", "lock").contains(name)) {
             throw new IllegalArgumentException("'" + name + "' cannot be the name of a member");
         }
+        if (Files.exists(root.resolve(name))) {
+            throw new IllegalStateException(root.resolve(name) + " is in the way of a new member; move it away");
+        }
         Set<Integer> own = new HashSet<>();
         members().forEach(member -> own.addAll(member.ports()));
         for (int port = firstPort; port < Math.min(firstPort + 500, 65_535); port += 2) {
@@ -123,7 +126,10 @@ final class ClusterFolder {
             flags.addAll(List.of("--peer-cert-allowed-cn", MEMBER_NAME));
         }
         if (Files.exists(root.resolve("flags"))) {
-            flags.addAll(Files.readAllLines(root.resolve("flags")));
+            // A user may have edited the file.
+            Stream.of(Files.readString(root.resolve("flags")).split("[\0\r\n]"))
+                    .filter(flag -> !flag.isBlank())
+                    .forEach(flags::add);
         }
         return flags;
     }

@@ -9,6 +9,7 @@ import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import java.io.IOException;
@@ -137,7 +138,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     void add(List<String> names) throws IOException, InterruptedException {
-        add(Optional.empty(), names);
+        add(Optional.empty(), names, arguments.isTrue("learner"));
     }
 
     void join(List<String> words) throws IOException, InterruptedException {
@@ -150,10 +151,11 @@ final class ClusterOperations implements AutoCloseable {
             throw new IllegalStateException(
                     "no cluster lists its members at " + contact + "; it must have neither TLS nor users");
         }
-        add(Optional.of(contact), words.subList(1, words.size()));
+        add(Optional.of(contact), words.subList(1, words.size()), arguments.isTrue("learner"));
     }
 
-    private void add(Optional<String> contact, List<String> names) throws IOException, InterruptedException {
+    private void add(Optional<String> contact, List<String> names, boolean isLearner)
+            throws IOException, InterruptedException {
         String name = names.isEmpty() ? folder.unusedName() : names.get(0);
         if (folder.find(name).isPresent()) {
             processes.start(named(List.of(name)));
@@ -161,7 +163,7 @@ final class ClusterOperations implements AutoCloseable {
             throw refusal("has " + MAX_MEMBERS + " members, which is the most");
         } else {
             LocalMember member = folder.newMember(name, firstPort);
-            enter(contact.isPresent() ? contact.get() : calls.findContact(""), member, arguments.isTrue("learner"));
+            enter(contact.isPresent() ? contact.get() : calls.findContact(""), member, isLearner);
         }
     }
 
@@ -183,8 +185,16 @@ final class ClusterOperations implements AutoCloseable {
             other.getPeerURLsList().forEach(url -> cluster.add(name + "=" + url));
         }
         say("adding " + member.name());
-        calls.add(contact, member, isLearner);
+        // Saved first, so that "start" can give the cluster its majority back if this command is interrupted.
         member.save("existing", String.join(",", cluster));
+        try {
+            calls.add(contact, member, isLearner);
+        } catch (IllegalStateException failure) {
+            if (!(failure.getCause() instanceof CallOutcomeUnknownException)) {
+                DurableDirectories.remove(member.folder());
+            }
+            throw failure;
+        }
         processes.start(List.of(member));
     }
 
@@ -239,6 +249,10 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     void replace(String name) throws IOException, InterruptedException {
+        if (folder.find(name).isEmpty() && folder.wasRemoved(name)) {
+            add(Optional.empty(), List.of(name), false);
+            return;
+        }
         LocalMember member = folder.member(name);
         requireDead(member, "only a dead member is replaced (pharos cluster kill " + name + ")");
         leave(name);
@@ -277,6 +291,8 @@ final class ClusterOperations implements AutoCloseable {
         processes.start(members);
         if (folder.isSecure()) {
             calls.enableAuth(members.get(0).clientUrl());
+            // Fails if root has another password in the backup.
+            calls.members(members.get(0).clientUrl());
         }
     }
 

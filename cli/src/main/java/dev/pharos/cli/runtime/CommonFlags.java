@@ -62,10 +62,10 @@ public final class CommonFlags {
     private CommonFlags() {}
 
     /**
- * Returns whether {@link #OUTPUT} asks for JSON.
- *
- * @throws ExitException if it names an unknown format
- */
+     * Returns whether {@link #OUTPUT} asks for JSON.
+     *
+     * @throws ExitException if it names an unknown format
+     */
     public static boolean isJsonOutput(ParsedArguments arguments) {
         String format = arguments.string(OUTPUT.name());
         if (!format.equals("table") && !format.equals("json")) {

@@ -51,7 +51,7 @@ public final class GrantServiceCommand implements Command {
                 "grant",
                 "SERVICE [--calls OTHER...]",
                 SUMMARY,
-Flag.strings("calls", "", "services that it calls"),
+                Flag.strings("calls", "", "services that it calls"),
                 Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
                 Flag.strings("reads", "", "prefixes that it may read, such as config/orders/"),
                 Flag.string(
@@ -79,6 +79,18 @@ Flag.strings("calls", "", "services that it calls"),
             AuthRpc auth = context.client().rpc().auth();
             List<Permission> permissions = createRole(auth, name, grants, context.timeout());
             Optional<String> password = createUser(command, context, name);
+            try {
+                getResponse(auth.grantRole(
+                        AuthUserGrantRoleRequest.newBuilder()
+                                .setUser(name)
+                                .setRole(name)
+                                .build(),
+                        context.timeout()));
+            } catch (CallFailedException failure) {
+                password.ifPresent(secret -> context.warn(
+                        "the user " + name + " has the password " + secret + ", but no role yet; repeat the command"));
+                throw failure;
+            }
             context.print(() -> text(name, permissions, password), () -> json(name, permissions, password));
             if (!getResponse(auth.status(AuthStatusRequest.getDefaultInstance(), context.timeout()))
                     .getEnabled()) {
@@ -163,12 +175,6 @@ Flag.strings("calls", "", "services that it calls"),
             }
             getResponse(auth.addUser(user.build(), context.timeout()));
         }
-        getResponse(auth.grantRole(
-                AuthUserGrantRoleRequest.newBuilder()
-                        .setUser(name)
-                        .setRole(name)
-                        .build(),
-                context.timeout()));
         return shown;
     }
 

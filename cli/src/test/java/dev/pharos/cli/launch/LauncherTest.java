@@ -246,6 +246,23 @@ class LauncherTest {
     }
 
     @Test
+    void sources_that_no_longer_compile_leave_the_last_build_usable() throws IOException {
+        Path script = Launcher.install(folder.resolve("tree"), "pharos");
+        Launcher.program(folder.resolve("tree/wire/src/main/A.java"), "");
+        run(script, maven(BUILDING));
+        Path jar = folder.resolve("tree/target/distribution/lib/pharos-server-1.jar");
+        Files.setLastModifiedTime(jar, FileTime.from(Instant.now().minusSeconds(60)));
+        Map<String, String> broken = maven("echo failed >>builds; exit 1\n");
+
+        for (int start = 0; start < 2; start++) {
+            Ended ended = run(script, broken);
+            assertThat(ended.out()).contains("ServerMain>");
+            assertThat(ended.err()).contains("using the last build");
+        }
+        assertThat(Files.readAllLines(folder.resolve("tree/builds"))).containsOnlyOnce("failed");
+    }
+
+    @Test
     void a_build_that_fails_says_why() throws IOException, InterruptedException {
         Path script = Launcher.install(folder.resolve("tree"), "pharos");
         Ended ended = Launcher.run(script, folder, maven("echo noise; echo '[ERROR] no such plugin'; exit 1\n"));

@@ -65,7 +65,7 @@ final class V2EtcdctlTest {
 
     @Test
     void the_variable_selects_the_command_line() throws Exception {
-        assertThat(run(V2, "-v").out()).endsWith("API version: 2\n");
+        assertThat(run(V2, "-v").out()).contains("\nAPI version: 2\nPharos Version: ");
         assertThat(run(Map.of("ETCDCTL_API", "3"), "version").out()).contains("API version: 3.");
         assertThat(run(Map.of("ETCDCTL_API", "4"), "version"))
                 .isEqualTo(new ProgramResult(1, "", "Error: unsupported API version 4; set ETCDCTL_API to 2 or 3\n"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Injects two faults at a time into a cluster of processes and removes them again, while clients use all members.
  *
- * <p>To run it for longer, use {@code -Dtest=ProxiedClusterChaosTest -Dpharos.chaos.cluster.minutes=20}. To repeat the
+ * <p>To run it for longer, use {@code -Dtest=ClusterChaosTest -Dpharos.chaos.cluster.minutes=20}. To repeat the
  * faults of a run, use {@code -Dpharos.chaos.cluster.seed=...}.
  */
 @Tag("long")

@@ -194,7 +194,7 @@ final class GrpcMetricsTest {
                     () -> method("grpc_server_msg_sent_total", "Bidi", "bidi_stream")
                             .equals("1"));
 
-            socket.shutdown().syncUninterruptibly();
+            socket.shutdownOutput().syncUninterruptibly();
 
             Await.until("the stream has ended", () -> sumOfHandled() == 1);
             assertThat(handled("Bidi", "bidi_stream", "Canceled")).isEqualTo("1");

@@ -124,6 +124,7 @@ class FuzzTest {
     /** The subject of an advisory of etcd, which read these bodies to their end. Here, they never end. */
     @Test
     @Timeout(120)
+    @Tag("long")
     void the_peer_lease_handlers_refuse_an_unbounded_body() throws IOException {
         try (SecuredServer server = new SecuredServer(folder)) {
             for (String path : List.of("/leases", "/leases/internal")) {
