@@ -367,10 +367,14 @@ final class InboundMessageLimiter extends Http2FrameListenerDecorator {
         stream.removeProperty(streamingKey);
         discard(stream);
         super.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
-        Http2Headers end = stream.isHeadersSent()
-                ? GrpcRequestFilter.trailers(status.getCode(), String.valueOf(status.getDescription()))
-                : GrpcRequestFilter.responseHeaders(200, status.getCode(), String.valueOf(status.getDescription()));
-        ChannelFuture unusedWrite = grpc.encoder().writeHeaders(ctx, stream.id(), end, 0, true, ctx.newPromise());
+        // gRPC may have ended the call already. A second end would close the connection, with all other calls.
+        if (stream.state().localSideOpen()) {
+            String message = String.valueOf(status.getDescription());
+            Http2Headers end = stream.isHeadersSent()
+                    ? GrpcRequestFilter.trailers(status.getCode(), message)
+                    : GrpcRequestFilter.responseHeaders(200, status.getCode(), message);
+            ChannelFuture unusedWrite = grpc.encoder().writeHeaders(ctx, stream.id(), end, 0, true, ctx.newPromise());
+        }
         ChannelFuture unusedReset = grpc.resetStream(ctx, stream.id(), Http2Error.NO_ERROR.code(), ctx.newPromise());
     }
 }

@@ -21,7 +21,9 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,8 @@ final class InboundMessageLimiterTest {
             ListenerProtocols.grpcOnly(
                     new GrpcServerConfig(services.grpc().services(), List.of(new AllocatorRecorder()))),
             loops);
+
+    private final Map<RawConnection, DefaultHttp2HeadersDecoder> decoders = new HashMap<>();
 
     /** The allocator of the connection that made the last call. */
     private volatile ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
@@ -79,8 +83,9 @@ final class InboundMessageLimiterTest {
     }
 
     /** The response headers and trailers, up to the end of the stream. */
-    private static String readHeaders(RawConnection connection) throws Exception {
-        DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
+    private String readHeaders(RawConnection connection) throws Exception {
+        DefaultHttp2HeadersDecoder decoder =
+                decoders.computeIfAbsent(connection, absent -> new DefaultHttp2HeadersDecoder());
         StringBuilder headers = new StringBuilder();
         while (true) {
             byte[] head = connection.input().readNBytes(9);
@@ -115,6 +120,19 @@ final class InboundMessageLimiterTest {
             data(client, 0, create);
             data(client, 0, new WireBytes().say(create).say(prefix(3_000_000)).bytes());
             assertThat(readHeaders(client)).contains("larger than max (3000000 vs. 2097152)");
+        }
+    }
+
+    @Test
+    void refusing_a_call_that_has_ended_leaves_the_connection_open() throws Exception {
+        try (RawConnection client = call("/etcdserverpb.KV/Unknown")) {
+            assertThat(readHeaders(client)).contains("grpc-status: 12");
+
+            data(client, 0, prefix(17_000_000));
+            assertThat(readHeaders(client)).as("only a reset").isEmpty();
+
+            client.send(new WireBytes().call(3, "/etcdserverpb.KV/Unknown").bytes());
+            assertThat(readHeaders(client)).contains("grpc-status: 12");
         }
     }
 
