@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.port.FreePort;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,18 +74,12 @@ final class RegisterProcessTest {
                 .toList();
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     @Test
     void a_command_is_registered_when_it_listens_and_drained_before_it_ends() throws IOException, InterruptedException {
         assumeTrue(
                 exitCode(new ProcessBuilder("/bin/sh", "-c", "kill -HUP $$").start()) != 0,
                 "skipped: SIGHUP is ignored, as under nohup");
-        int port = freePort();
+        int port = FreePort.next();
         String name = "orders/10.0.0.7:" + port;
         Process process = start(
                 "register",
@@ -135,7 +130,7 @@ final class RegisterProcessTest {
     @Test
     void a_command_runs_while_the_registry_is_unavailable() throws IOException, InterruptedException {
         Process process = startWithEndpoint(
-                "127.0.0.1:" + freePort(), "register", "lonely", "--at-once", "--", "sh", "-c", PROGRAM);
+                "127.0.0.1:" + FreePort.next(), "register", "lonely", "--at-once", "--", "sh", "-c", PROGRAM);
         try (BufferedReader lines = process.inputReader()) {
             assertThat(lines.readLine()).isEqualTo("started");
             assertThat(lines.readLine()).endsWith(": waiting, because no server responds");

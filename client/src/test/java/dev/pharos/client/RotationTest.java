@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces every secret of three members and their clients, as docs/operate/security.md describes it, under load. */
-@Tag("long")
+@Tag("nightly")
 @Timeout(300)
 final class RotationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

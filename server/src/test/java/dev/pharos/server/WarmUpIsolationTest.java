@@ -9,8 +9,7 @@ import dev.pharos.server.endpoint.WarmUpEndpoint;
 import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.warmup.WarmUp;
 import dev.pharos.server.warmup.WarmUpTarget;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.pharos.testkit.port.FreePort;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,8 +28,8 @@ class WarmUpIsolationTest {
 
     @Test
     void a_warm_up_changes_neither_the_store_nor_the_metrics() throws Exception {
-        String client = "http://127.0.0.1:" + freePort();
-        String peer = "http://127.0.0.1:" + freePort();
+        String client = "http://127.0.0.1:" + FreePort.next();
+        String peer = "http://127.0.0.1:" + FreePort.next();
         AtomicInteger edges = new AtomicInteger();
         WarmUp warmUp = WarmUp.start(() -> counted(edges), Duration.ofSeconds(60));
 
@@ -77,11 +76,5 @@ class WarmUpIsolationTest {
 
     private static String send(HttpRequest request) throws Exception {
         return HttpClient.newHttpClient().send(request, BodyHandlers.ofString()).body();
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,13 +1,13 @@
 package dev.pharos.cli.etcdutl;
 
+import dev.pharos.testkit.port.FreePort;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The name and the URLs of a member, with free ports. */
 record TestMember(String name, String clientUrl, String peerUrl) {
     static TestMember named(String name) {
-        return new TestMember(
-                name, "http://127.0.0.1:" + MemberClient.freePort(), "http://127.0.0.1:" + MemberClient.freePort());
+        return new TestMember(name, "http://127.0.0.1:" + FreePort.next(), "http://127.0.0.1:" + FreePort.next());
     }
 
     /** Server flags, which are the same for etcd and Pharos. */

@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class RealEtcd implements AutoCloseable {
     }
 
     private static RealEtcd start(Path folder, String scheme, Optional<TlsOptions> tls, String... flags) {
-        String endpoint = "127.0.0.1:" + EtcdProcess.freePort();
+        String endpoint = "127.0.0.1:" + FreePort.next();
         EtcdProcess process = EtcdProcess.builder(folder)
                 .dataDir(folder.resolve("etcd"))
                 .clientUrl(scheme + "://" + endpoint)

@@ -6,6 +6,7 @@ import dev.pharos.cli.launch.ClusterShell.Row;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -213,9 +214,9 @@ class RunbookTest {
     private static void moveBack(ClusterShell shell) throws IOException, InterruptedException {
         List<String> blocks = Runbook.cluster("Move back to etcd while clients work");
         assertThat(blocks).hasSize(2);
-        String client = "127.0.0.1:" + EtcdProcess.freePort();
+        String client = "127.0.0.1:" + FreePort.next();
         String start = blocks.get(0)
-                .replace("127.0.0.1:2380", "127.0.0.1:" + EtcdProcess.freePort())
+                .replace("127.0.0.1:2380", "127.0.0.1:" + FreePort.next())
                 .replace("127.0.0.1:2379", client);
         follow(shell, start + "echo $! >etcd-pid\n");
         ProcessHandle etcd = ProcessHandle.of(Long.parseLong(

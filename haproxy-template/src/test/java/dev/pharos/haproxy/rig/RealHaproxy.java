@@ -3,10 +3,9 @@ package dev.pharos.haproxy.rig;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.haproxy.runtime.control.ControlSocket;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +45,7 @@ public final class RealHaproxy implements AutoCloseable {
      */
     public static RealHaproxy start(Path folder, String backends) throws InterruptedException {
         assumeInstalled();
-        int port = freePort();
+        int port = FreePort.next();
         write(folder, text(folder, port, backends));
         try {
             Process process = new ProcessBuilder(
@@ -172,14 +171,5 @@ public final class RealHaproxy implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         workers.forEach(ProcessHandle::destroyForcibly);
-    }
-
-    /** Returns a port that is free at the moment. */
-    public static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException exhausted) {
-            throw new UncheckedIOException(exhausted);
-        }
     }
 }

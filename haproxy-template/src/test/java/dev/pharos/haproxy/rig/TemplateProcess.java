@@ -5,6 +5,7 @@ import dev.pharos.haproxy.command.HaproxyTemplateCommands;
 import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -43,10 +44,10 @@ public final class TemplateProcess implements AutoCloseable {
      */
     public static TemplateProcess start(Path home, String endpoint, String... arguments) {
         RealHaproxy.assumeInstalled();
-        int port = RealHaproxy.freePort();
-        int stats = RealHaproxy.freePort();
+        int port = FreePort.next();
+        int stats = FreePort.next();
         while (stats == port) {
-            stats = RealHaproxy.freePort();
+            stats = FreePort.next();
         }
         List<String> options = List.of(
                 "--endpoints=" + endpoint,

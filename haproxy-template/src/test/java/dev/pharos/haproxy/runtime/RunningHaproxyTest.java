@@ -12,6 +12,7 @@ import dev.pharos.haproxy.runtime.control.ControlSocket;
 import dev.pharos.haproxy.runtime.control.HaproxyWorker;
 import dev.pharos.haproxy.runtime.control.RuntimeCommand;
 import dev.pharos.haproxy.runtime.reload.Reloader;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,7 +210,7 @@ final class RunningHaproxyTest {
 
     @Test
     void a_reload_preserves_down_states_and_configured_values() throws Exception {
-        int nobody = RealHaproxy.freePort();
+        int nobody = FreePort.next();
         String dead = "    server dead 127.0.0.1:" + nobody + " check inter 1h fastinter 1h downinter 1h\n";
         applyBackends(BACKEND + a.line("") + "    server dead 127.0.0.1:" + nobody + "\n");
         applyBackends(BACKEND + a.line("weight 9") + dead);

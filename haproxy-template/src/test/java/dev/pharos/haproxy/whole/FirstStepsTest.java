@@ -11,6 +11,7 @@ import dev.pharos.haproxy.rig.TemplateProcess;
 import dev.pharos.haproxy.rig.TestHttpClient;
 import dev.pharos.haproxy.rig.TestWebServer;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -86,7 +87,7 @@ final class FirstStepsTest {
 
     @Test
     void an_unreachable_registry_is_reported_with_advice() {
-        String endpoint = "http://127.0.0.1:" + RealHaproxy.freePort();
+        String endpoint = "http://127.0.0.1:" + FreePort.next();
         StringWriter said = new StringWriter();
         PrintWriter out = new PrintWriter(said, true);
         String[] words = {"check", "--patience=4s", "--endpoints=" + endpoint, "--home=" + folder.resolve("home")};

@@ -16,6 +16,7 @@ import dev.pharos.haproxy.rig.TestHttpClient;
 import dev.pharos.haproxy.rig.TestWebServer;
 import dev.pharos.haproxy.rig.Traffic;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -213,7 +214,7 @@ final class FollowTest {
 
     @Test
     void the_first_service_to_claim_a_port_keeps_it_in_every_generator() throws Exception {
-        int port = RealHaproxy.freePort();
+        int port = FreePort.next();
         String older = service + "-a";
         // The age of the settings doesn't count, only the order of the claims.
         discovery.admin().updateSettings(older, old -> new ServiceSettings(Map.of("balance", "random")));
@@ -264,7 +265,7 @@ final class FollowTest {
 
     @Test
     void a_client_cannot_claim_to_use_tls() throws Exception {
-        int port = RealHaproxy.freePort();
+        int port = FreePort.next();
         discovery.admin().updateSettings(service, old -> new ServiceSettings(Map.of("port", "127.0.0.1:" + port)));
         try (Registration first = discovery.register(offer(a))) {
             process.awaitServers(service, Set.of("a"));

@@ -21,6 +21,7 @@ import dev.pharos.haproxy.runtime.control.HaproxyWorker;
 import dev.pharos.haproxy.runtime.reload.Reloader;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.port.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,7 @@ final class OutageTest {
     private static final int VISITORS = 4;
 
     /** The address for the members of the registry's cluster. */
-    private static final String MEMBERS = "127.0.0.1:" + RealHaproxy.freePort();
+    private static final String MEMBERS = "127.0.0.1:" + FreePort.next();
 
     @TempDir
     private static Path folder;

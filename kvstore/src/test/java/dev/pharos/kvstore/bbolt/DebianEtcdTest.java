@@ -2,7 +2,7 @@ package dev.pharos.kvstore.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +33,7 @@ class DebianEtcdTest {
     void saveSnapshotOfRealStore() throws IOException {
         DebianEtcd.assumeInstalled();
         saved = folder.resolve("saved");
-        try (DebianEtcd etcd = DebianEtcd.start(folder, folder.resolve("data"), EtcdProcess.freePort())) {
+        try (DebianEtcd etcd = DebianEtcd.start(folder, folder.resolve("data"), FreePort.next())) {
             fill(etcd);
             keysAtSave = rows(etcd);
             leasesAtSave = etcd.ctl("lease", "list").lines().count() - 1;
@@ -150,7 +150,7 @@ class DebianEtcdTest {
     @Test
     void etcd_restored_from_a_copy_has_all_keys_and_takes_writes() throws IOException {
         Path data = folder.resolve("restored");
-        int peerPort = EtcdProcess.freePort();
+        int peerPort = FreePort.next();
         DebianEtcd.restore(copy(), data, peerPort);
         Path again = folder.resolve("again");
         try (DebianEtcd etcd = DebianEtcd.start(folder, data, peerPort)) {

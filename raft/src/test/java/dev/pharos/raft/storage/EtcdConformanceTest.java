@@ -15,6 +15,7 @@ import dev.pharos.raft.storage.wal.WalOptions;
 import dev.pharos.raft.storage.wal.WalWrite;
 import dev.pharos.raft.storage.wal.WriteAheadLog;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ class EtcdConformanceTest {
     @BeforeEach
     void etcdIsInstalled() {
         assumeTrue(EtcdProcess.isInstalled(), "etcd is missing: install Debian's etcd-server");
-        peerPort = EtcdProcess.freePort();
+        peerPort = FreePort.next();
     }
 
     @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * alone.
  */
 @Timeout(300)
-@Tag("long")
+@Tag("nightly")
 class LostMajorityTest {
     private static final int KEYS = 50;
     private static final long LEASE = 77;

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("long")
+@Tag("nightly")
 class GrpcAttackTest extends AttackTest {
     @ParameterizedTest
     @EnumSource(GrpcAttack.class)

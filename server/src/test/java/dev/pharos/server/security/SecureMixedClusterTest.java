@@ -11,6 +11,7 @@ import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.resources.ResourceCloser;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
@@ -111,7 +112,7 @@ class SecureMixedClusterTest {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/etcdctl")), "skipped: etcd-client is not installed");
         EtcdProcess first = startEtcd("first", freePeerUrl());
         connect(first.endpoint()).enableAuth().addUser("early", APP);
-        String url = "http://127.0.0.1:" + EtcdProcess.freePort();
+        String url = "http://127.0.0.1:" + FreePort.next();
 
         Path restored = backUpAndRestore(first.endpoint(), "pharos", url);
         LocalCluster pharos = resources.register(LocalCluster.start(
@@ -233,7 +234,7 @@ class SecureMixedClusterTest {
     }
 
     private static String freePeerUrl() {
-        return "https://127.0.0.1:" + EtcdProcess.freePort();
+        return "https://127.0.0.1:" + FreePort.next();
     }
 
     private static String addMember(UserClient member) {

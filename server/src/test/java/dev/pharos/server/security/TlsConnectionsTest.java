@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The threads that open the connections have the lowest priority. Real clients use the processors of other machines.
  */
-@Tag("long")
+@Tag("nightly")
 @Timeout(900)
 class TlsConnectionsTest {
     private static final int CONNECTIONS = Integer.getInteger("pharos.tls.connections", 500);

@@ -16,7 +16,7 @@ import dev.pharos.server.logging.ServerLog;
 import dev.pharos.server.metrics.ServerMetrics;
 import dev.pharos.server.peer.client.PeerClient;
 import dev.pharos.server.tls.MemberTls;
-import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -91,8 +91,8 @@ class TlsTest {
     }
 
     private void start(String... more) throws InterruptedException {
-        ports.put(Port.HTTP, EtcdProcess.freePort());
-        ports.put(Port.METRICS, EtcdProcess.freePort());
+        ports.put(Port.HTTP, FreePort.next());
+        ports.put(Port.METRICS, FreePort.next());
         List<String> flags = new ArrayList<>(List.of(pki.flags(more)));
         flags.add("--listen-client-http-urls=https://127.0.0.1:" + ports.get(Port.HTTP));
         flags.add("--listen-metrics-urls=https://127.0.0.1:" + ports.get(Port.METRICS));
@@ -320,7 +320,7 @@ class TlsTest {
 
     @Test
     void one_port_serves_grpc_and_http_with_and_without_tls() throws Exception {
-        String address = "127.0.0.1:" + EtcdProcess.freePort();
+        String address = "127.0.0.1:" + FreePort.next();
         cluster = LocalCluster.start(
                 folder.resolve("data"),
                 pki.flags("--listen-client-urls=http://" + address + ",https://" + address, "--host-whitelist=other"));
@@ -358,7 +358,7 @@ class TlsTest {
         pki.write("dial", pki.issue("dial", "127.0.0.1"));
         // Connections come from 127.0.0.1, where this certificate would be rejected.
         pki.write("member", pki.issue("member", "127.0.0.2"));
-        List<String> urls = Stream.generate(() -> "https://127.0.0.2:" + EtcdProcess.freePort())
+        List<String> urls = Stream.generate(() -> "https://127.0.0.2:" + FreePort.next())
                 .limit(2)
                 .toList();
         IntFunction<Callable<LocalCluster>> member = i -> () -> LocalCluster.start(

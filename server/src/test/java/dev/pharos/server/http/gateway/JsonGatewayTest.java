@@ -418,8 +418,8 @@ class JsonGatewayTest {
     @Test
     void only_the_whole_word_upgrade_asks_for_a_websocket() throws Exception {
         try (RawConnection client = server.connect()) {
-            client.send("GET /v3/watch HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgraded\r\n"
-                    + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
+            String key = "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
+            client.send("GET /v3/watch HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgraded\r\n" + key);
 
             assertThat(client.readThrough("\r\n")).startsWith("HTTP/1.1 501");
         }

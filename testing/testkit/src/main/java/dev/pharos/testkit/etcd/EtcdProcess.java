@@ -1,11 +1,10 @@
 package dev.pharos.testkit.etcd;
 
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -201,18 +200,9 @@ public final class EtcdProcess implements AutoCloseable {
         stop();
     }
 
-    /** Returns a loopback port that is free now. */
-    public static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
-
-    /** Returns an HTTP URL with a {@link #freePort}. */
+    /** Returns an HTTP URL with a {@link FreePort}. */
     public static String freeUrl() {
-        return "http://127.0.0.1:" + freePort();
+        return "http://127.0.0.1:" + FreePort.next();
     }
 
     /** The data directory, URLs and flags of a member. */

@@ -10,7 +10,8 @@ class TestkitArchitectureTest {
             .allow("jvm")
             .allow("report")
             .allow("tls")
-            .allow("etcd")
+            .allow("port")
+            .allow("etcd", "port")
             .allow("history")
             .allow("linearizability", "history")
             .allow("linearizability.models", "linearizability", "history");
