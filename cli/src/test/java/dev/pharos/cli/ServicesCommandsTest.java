@@ -219,6 +219,14 @@ final class ServicesCommandsTest {
     }
 
     @Test
+    void a_watch_without_a_server_fails() throws InterruptedException {
+        ProgramResult result = run("watch", "--endpoints=127.0.0.1:1", "--command-timeout=1s");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("--endpoints");
+    }
+
+    @Test
     void a_flag_beats_its_variable() throws InterruptedException {
         assertThat(pharos(
                                 Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:1"),

@@ -6,6 +6,7 @@ import dev.pharos.cli.etcdutl.console.ToolLog;
 import dev.pharos.cli.etcdutl.datadir.RestoreOptions;
 import dev.pharos.cli.etcdutl.datadir.SnapshotRestore;
 import dev.pharos.cli.runtime.CommonFlags;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
@@ -320,6 +321,10 @@ final class ClusterOperations implements AutoCloseable {
                     options,
                     new ToolContext(
                             log, log, new ToolLog(log, Clock.system(ZoneId.systemDefault())), command.progress()));
+        } catch (ExitException failure) {
+            throw new IllegalStateException(
+                    "cannot restore " + backup + ", which must come from 'etcdctl snapshot save': " + failure.text(),
+                    failure);
         }
     }
 

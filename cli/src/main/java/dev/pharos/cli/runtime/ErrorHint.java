@@ -45,10 +45,10 @@ public final class ErrorHint {
                 && !arguments.string("password-file").isEmpty()) {
             return PREFIX + "unless another password is given, it is read from " + arguments.string("password-file");
         }
-        return failure.isTimeout() ? "" : of(failure);
+        return failure.is(EtcdError.USER_EMPTY) ? of(failure) : "";
     }
 
-    /** The hint for a call that has reached no member, or that needs a user; empty for other failures. */
+    /** The hint for a call that has reached no member, or whose login is missing or wrong; empty for other failures. */
     public static String of(CallFailedException failure) {
         if (failure.isTimeout()) {
             return PREFIX
@@ -56,6 +56,9 @@ public final class ErrorHint {
                             failure.endpointFailures().isEmpty()
                                     ? "no member has answered in time"
                                     : failure.endpointFailures());
+        }
+        if (failure.is(EtcdError.AUTH_FAILED)) {
+            return PREFIX + "without a flag for it, the password is that of ETCDCTL_PASSWORD or ETCDCTL_PASSWORD_FILE";
         }
         return failure.is(EtcdError.USER_EMPTY) ? PREFIX + "authentication is enabled: add --user NAME" : "";
     }

@@ -53,11 +53,9 @@ public final class GrantServiceCommand implements Command {
                 SUMMARY,
                 Flag.strings("calls", "", "services that it calls"),
                 Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
-                Flag.strings("reads", "", "prefixes that it may read, such as config/orders/"),
-                Flag.string(
-                        PASSWORD_FILE,
-                        "",
-                        "file with its password, created if it is missing; by default one is printed"),
+                Flag.strings(
+                        "reads", "", "prefixes that it may read, such as config/orders/; an agent reads discovery/"),
+                Flag.string(PASSWORD_FILE, "", "file with the password of a new user, created if it is missing"),
                 Flag.bool("no-password", "it logs in only with a certificate that has its name as CN"));
     }
 

@@ -41,6 +41,8 @@ public final class WatchServicesCommand implements Command {
             String prefix = positional.isEmpty()
                     ? context.keys().rootPrefix()
                     : context.keys().servicePrefix(positional.get(0));
+            // The catalog would wait out a wrong address, password or grant. One read reports them.
+            context.client().kv().withTimeout(context.timeout()).get(prefix);
             ShutdownSignals signals = command.signals();
             try (ServiceCatalog catalog = ServiceCatalog.open(
                     context.client(), context.keys(), prefix, SelfPreservationOptions.defaults(), Optional.empty())) {

@@ -5,6 +5,7 @@ import dev.pharos.samples.TemporaryFolder;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
 import dev.pharos.samples.shop.ShopClient;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.LogManager;
 
@@ -15,6 +16,10 @@ public final class Demo {
     private Demo() {}
 
     public static void main(String... arguments) {
+        if (List.of(arguments).contains("--help")) {
+            System.out.println(DemoOptions.USAGE + "\n\n" + DemoOptions.HELP);
+            return;
+        }
         DemoOptions options = parse(arguments);
         if (options.hasHaproxy() && HaproxyFrontend.installed().isEmpty()) {
             System.err.println(

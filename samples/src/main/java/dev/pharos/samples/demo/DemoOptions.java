@@ -17,6 +17,13 @@ record DemoOptions(int rounds, boolean isLive, boolean hasHaproxy) {
 
     static final String USAGE = "usage: pharos demo [--haproxy] [--rounds N] [--plain]";
 
+    static final String HELP = """
+            Shows two services that stay available while members of the registry and instances are killed.
+
+              --haproxy    put HAProxy between the client and the services, and show its traffic
+              --rounds N   stop after N rounds; the exit status is 1 if a call has failed
+              --plain      print events instead of a page that is redrawn; the default without a terminal""";
+
     /**
      * Parses the arguments.
      *

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster fails while somebody watches. */
-@Tag("long")
+@Tag("nightly")
 class FailuresTest {
     @Test
     void a_killed_member_a_lost_quorum_and_their_return_show_without_a_reload(@TempDir Path folder) throws Exception {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A million keys, and a flood of changes. It prints the browser's figures; {@code testing/benchmarks/console-load} has
  * the server's.
  */
-@Tag("long")
+@Tag("nightly")
 class ScaleTest {
     private static final int FOLDERS = 1000;
     private static final int KEYS_PER_FOLDER = 1000;
