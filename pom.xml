@@ -548,6 +548,10 @@
          longer than the ordinary tests. With -Dmaven.compiler.failOnWarning=false, it reports the warnings of all files. -->
     <profile>
       <id>checks</id>
+      <properties>
+        <!-- CI runs this beside the long tests, whose records must stay. -->
+        <test.records>${maven.multiModuleProjectDirectory}/target/checks/test-records</test.records>
+      </properties>
       <build>
         <!-- A separate folder, so that the unchecked classes of the normal build are not reused. -->
         <directory>${project.basedir}/target/checks</directory>
