@@ -182,7 +182,7 @@ final class OutagesTest {
                     assertThat(all.preserved()).isEmpty();
                     assertThat(c.state()).isEqualTo(RegistrationState.REGISTERED);
                 }
-                assertThat(a.state()).isEqualTo(RegistrationState.REGISTERED);
+                a.registered().join();
                 assertThat(seen).noneMatch(snapshot -> snapshot.available().isEmpty());
             }
         }
