@@ -64,7 +64,7 @@ final class ClusterFlags {
                 .with("endpoints", urls)
                 .builder()
                 .keepAlive(pingInterval, pingTimeout)
-                .messageLimits(new MessageLimits(MessageLimits.defaults().maxSendBytes(), maxResponseBytes));
+                .maxResponseBytes(maxResponseBytes);
         return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.client.Client;
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;

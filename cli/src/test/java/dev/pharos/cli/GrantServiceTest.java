@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
-import dev.pharos.client.channel.Credentials;
+import dev.pharos.client.Credentials;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;

@@ -1,11 +1,13 @@
 package dev.pharos.client;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.nio.file.Path;
+import dev.pharos.wire.tls.PemFiles;
+import dev.pharos.client.channel.ConnectionOptions.Login;
 
 import dev.pharos.client.channel.ClusterChannel;
 import dev.pharos.client.channel.ConnectionOptions;
 import dev.pharos.client.channel.ConnectionOptions.KeepAlive;
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.classpath.IncompatibleLibraryError;
 import dev.pharos.client.concurrent.CallbackDispatcher;
 import dev.pharos.client.concurrent.CallbackThreadPool;
@@ -34,7 +36,7 @@ public final class ClientBuilder {
 
     private final List<Endpoint> endpoints = new ArrayList<>();
     private Optional<TlsOptions> tls = Optional.empty();
-    private Optional<Credentials> credentials = Optional.empty();
+    private Optional<Login> login = Optional.empty();
     private Duration connectTimeout = CONNECT_TIMEOUT;
     private KeepAlive keepAlive = KEEP_ALIVE;
     private MessageLimits messageLimits = MessageLimits.defaults();
@@ -57,15 +59,37 @@ public final class ClientBuilder {
         return this;
     }
 
+    /** Sets the TLS files for endpoints with {@code https}, and turns TLS on for those without a scheme. */
     public ClientBuilder tls(TlsOptions options) {
         tls = Optional.of(options);
         return this;
     }
 
+    /** Sets how the client logs in. A file that the credentials name must be readable now. */
     public ClientBuilder credentials(Credentials credentials) {
-        credentials.validate();
-        this.credentials = Optional.of(credentials);
+        Login given = toLogin(credentials);
+        List<String> unused = given.secrets().get();
+        login = Optional.of(given);
         return this;
+    }
+
+    private static Login toLogin(Credentials credentials) {
+        if (credentials instanceof Credentials.UserPassword given) {
+            return new Login(Optional.of(given.user()), () -> List.of(given.password()), true);
+        } else if (credentials instanceof Credentials.PasswordFile given) {
+            return new Login(Optional.of(given.user()), () -> secretsIn(given.file()), true);
+        } else if (credentials instanceof Credentials.TokenFile given) {
+            return new Login(Optional.empty(), () -> secretsIn(given.file()), true);
+        }
+        return new Login(Optional.empty(), () -> List.of(((Credentials.Token) credentials).token()), false);
+    }
+
+    private static List<String> secretsIn(Path file) {
+        List<String> lines = new String(PemFiles.read(file), UTF_8).lines().filter(line -> !line.isEmpty()).limit(2).toList();
+        if (lines.isEmpty()) {
+            throw new IllegalArgumentException(file + " is empty; write the password or the token into it");
+        }
+        return lines;
     }
 
     /**
@@ -124,8 +148,15 @@ public final class ClientBuilder {
         return this;
     }
 
-    public ClientBuilder messageLimits(MessageLimits limits) {
-        messageLimits = limits;
+    /** Sets the size of the largest request. The default is 2 MiB; servers have their own limit. */
+    public ClientBuilder maxRequestBytes(int bytes) {
+        messageLimits = new MessageLimits(bytes, messageLimits.maxReceiveBytes());
+        return this;
+    }
+
+    /** Sets the size of the largest response. By default there is no limit. */
+    public ClientBuilder maxResponseBytes(int bytes) {
+        messageLimits = new MessageLimits(messageLimits.maxSendBytes(), bytes);
         return this;
     }
 
@@ -174,16 +205,14 @@ public final class ClientBuilder {
      */
     public Client build() {
         if (tls.isPresent()
-                && credentials.isPresent()
+                && login.isPresent()
                 && endpoints.stream().anyMatch(endpoint -> endpoint.scheme() == Endpoint.Scheme.HTTP)) {
             throw new IllegalArgumentException(
                     "TLS options are set, but the credentials would be sent without TLS to one of " + endpoints
                             + "; change http:// to https://, or remove the TLS options");
         }
         ConnectionOptions options = new ConnectionOptions(
-                endpoints,
-                tls,
-                credentials,
+                endpoints, tls.map(TlsOptions::toClientTls), login,
                 connectTimeout,
                 keepAlive,
                 messageLimits,

@@ -1,7 +1,5 @@
 package dev.pharos.client;
 
-import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.wire.dns.SrvRecord;
 import dev.pharos.wire.dns.SrvResolver;
 import dev.pharos.wire.text.GoDuration;

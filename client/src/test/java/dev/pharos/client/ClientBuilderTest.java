@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.channel.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import java.time.Duration;
@@ -30,7 +28,7 @@ final class ClientBuilderTest {
         isRefused(() -> Client.builder().failbackInterval(Duration.ZERO), "must be positive");
         isRefused(() -> Client.builder().autoSyncInterval(Duration.ZERO), "must be positive");
         isRefused(() -> Client.builder().keepAlive(Duration.ofSeconds(-1), Duration.ZERO), "must not be negative");
-        isRefused(() -> new MessageLimits(0, 1), "must be positive");
+        isRefused(() -> Client.builder().maxRequestBytes(0), "must be positive");
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.pharos.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.channel.TlsOptions;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

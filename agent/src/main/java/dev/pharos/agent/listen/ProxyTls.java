@@ -94,17 +94,8 @@ public final class ProxyTls {
             if (!options.cipherSuites().isEmpty()) {
                 builder.ciphers(checkSuites(options.cipherSuites()));
             }
-            List<CRL> revocations = new ArrayList<>();
-            if (options.revocationList().isPresent()) {
-                byte[] lists = PemFiles.read(options.revocationList().get());
-                revocations.addAll(
-                        CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(lists)));
-                if (revocations.isEmpty()) {
-                    throw new IllegalArgumentException(options.revocationList().get() + " has no revocation list");
-                }
-            }
-            return new Material(builder.build(), revocations);
-        } catch (SSLException | GeneralSecurityException unusable) {
+            return new Material(builder.build(), options.revocationList().map(PemFiles::loadRevocationLists).orElse(List.of()));
+} catch (SSLException | GeneralSecurityException unusable) {
             throw new IllegalArgumentException("TLS can't be set up: " + unusable.getMessage(), unusable);
         }
     }

@@ -1,13 +1,14 @@
 package dev.pharos.cli.runtime;
+import java.util.OptionalInt;
 
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.channel.TlsOptions;
-import dev.pharos.client.channel.TlsOptions.Verification;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.TlsOptions;
+import dev.pharos.client.TlsOptions.Verification;
 import dev.pharos.client.model.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +35,9 @@ final class ClientFromFlags {
         }
         ClientBuilder builder = Client.builder()
                 .keepAlive(nonNegativeDuration("keepalive-time"), nonNegativeDuration("keepalive-timeout"))
-                .messageLimits(limits());
+                ;
+limit("max-request-bytes").ifPresent(builder::maxRequestBytes);
+limit("max-recv-bytes").ifPresent(builder::maxResponseBytes);
         Duration dialTimeout = nonNegativeDuration("dial-timeout");
         if (!dialTimeout.isZero()) {
             builder.connectTimeout(dialTimeout);
@@ -61,15 +64,9 @@ final class ClientFromFlags {
         return given.isNegative() ? Duration.ZERO : given;
     }
 
-    private MessageLimits limits() {
-        return new MessageLimits(
-                limit("max-request-bytes", MessageLimits.defaults().maxSendBytes()),
-                limit("max-recv-bytes", MessageLimits.defaults().maxReceiveBytes()));
-    }
-
-    private int limit(String flag, int defaultValue) {
+    private OptionalInt limit(String flag) {
         long given = arguments.integer(flag);
-        return given <= 0 ? defaultValue : (int) Math.min(given, Integer.MAX_VALUE);
+        return given <= 0 ? OptionalInt.empty() : OptionalInt.of((int) Math.min(given, Integer.MAX_VALUE));
     }
 
     private Optional<TlsOptions> tls() {

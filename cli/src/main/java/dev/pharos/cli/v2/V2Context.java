@@ -11,7 +11,7 @@ import dev.pharos.cli.runtime.SrvEndpointDiscovery;
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.wire.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -183,15 +183,15 @@ final class V2Context implements AutoCloseable {
         return List.of(given.split(",", -1));
     }
 
-    private TlsOptions tls() {
+    private ClientTls tls() {
         Optional<String> serverName = isDiscoveryInsecure() ? Optional.empty() : setting("discovery-srv");
         // A certificate and its key come from the same place.
         boolean hasOwnIdentity = setting("cert-file", "key-file").isPresent();
-        return new TlsOptions(
+        return new ClientTls(
                 file(setting("ca-file").or(() -> variable("cacert"))),
                 file(hasOwnIdentity ? setting("cert-file") : variable("cert")),
                 file(hasOwnIdentity ? setting("key-file") : variable("key")),
-                TlsOptions.Verification.CHECKED,
+                ClientTls.Verification.CHECKED,
                 serverName);
     }
 

@@ -2,7 +2,7 @@ package dev.pharos.cli.golden;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.client.TlsOptions;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;

@@ -7,7 +7,7 @@ import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
 import dev.pharos.cli.v2.client.V2KeysResult;
 import dev.pharos.cli.v2.client.V2Request;
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.client.TlsOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;

@@ -1,4 +1,5 @@
 package dev.pharos.client.channel;
+import dev.pharos.client.channel.ConnectionOptions.Login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * wait for that login. Thread-safe.
  */
 final class AuthTokenCache {
-    private final Optional<Credentials> credentials;
+    private final Optional<Login> credentials;
     private final Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login;
 
     /** The current token or the login in progress; null before the first login. */
@@ -33,7 +34,7 @@ final class AuthTokenCache {
 
     /** @param login sends the login request; its future may only fail with a {@link CallFailedException} */
     AuthTokenCache(
-            Optional<Credentials> credentials,
+            Optional<Login> credentials,
             Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login) {
         this.credentials = credentials;
         this.login = login;
@@ -52,10 +53,10 @@ final class AuthTokenCache {
         if (credentials.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Credentials given = credentials.get();
+        Login given = credentials.get();
         try {
-            List<String> secrets = secretsOf(given);
-            return given.userName()
+            List<String> secrets = given.secrets().get();
+            return given.user()
                     .map(user -> logIn(user, inTryingOrder(secrets)).exceptionally(AuthTokenCache::emptyIfAuthDisabled))
                     .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(secrets.get(0))));
         } catch (IllegalArgumentException unreadable) {
@@ -64,32 +65,6 @@ final class AuthTokenCache {
                     Status.UNAVAILABLE.withDescription(unreadable.getMessage()),
                     CallFailedException.Outcome.NOT_APPLIED));
         }
-    }
-
-    /**
-     * Returns the token, or the passwords to try.
-     *
-     * @throws IllegalArgumentException if their file can't be read or is empty
-     */
-    static List<String> secretsOf(Credentials credentials) {
-        if (credentials instanceof Credentials.UserPassword login) {
-            return List.of(login.password());
-        }
-        if (credentials instanceof Credentials.Token token) {
-            return List.of(token.token());
-        }
-        Path file = credentials instanceof Credentials.PasswordFile login
-                ? login.file()
-                : ((Credentials.TokenFile) credentials).file();
-        List<String> lines = new String(PemFiles.read(file), UTF_8)
-                .lines()
-                .filter(line -> !line.isEmpty())
-                .limit(2)
-                .toList();
-        if (lines.isEmpty()) {
-            throw new IllegalArgumentException(file + " is empty; write the password or the token into it");
-        }
-        return lines;
     }
 
     /** The first one is repeated, because the password may change between two attempts. */
@@ -137,7 +112,7 @@ final class AuthTokenCache {
             current = null;
         }
         return credentials
-                .filter(given -> !(given instanceof Credentials.Token))
+                .filter(Login::isRenewable)
                 .isPresent();
     }
 }

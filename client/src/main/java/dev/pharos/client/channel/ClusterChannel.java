@@ -85,7 +85,7 @@ public final class ClusterChannel implements AutoCloseable {
                 failoverContext,
                 this::logOutage);
         this.authTokens = new AuthTokenCache(
-                options.credentials(),
+                options.login(),
                 request -> call(
                         RpcRequest.idempotent(AuthGrpc.getAuthenticateMethod(), request, options.connectTimeout())));
         this.sync = options.autoSyncInterval().map(interval -> {
@@ -119,7 +119,7 @@ public final class ClusterChannel implements AutoCloseable {
      * @throws IllegalArgumentException if it would send credentials without TLS, although this channel never does
      */
     public ClusterChannel forEndpoint(Endpoint endpoint) {
-        if (options.credentials().isPresent()
+        if (options.login().isPresent()
                 && !connectionFactory.usesTls(endpoint)
                 && endpoint.path().isEmpty()
                 && options.endpoints().stream().allMatch(connectionFactory::usesTls)) {
@@ -144,7 +144,7 @@ public final class ClusterChannel implements AutoCloseable {
      * Returns the user name for logins. Empty with a given token, with only a certificate, and without authentication.
      */
     public Optional<String> user() {
-        return options.credentials().flatMap(Credentials::userName);
+        return options.login().flatMap(ConnectionOptions.Login::user);
     }
 
     /** Returns the event loop, which does all network I/O and runs tasks one after the other. Never block it. */
@@ -270,9 +270,7 @@ public final class ClusterChannel implements AutoCloseable {
 
     /** Describes a request and its user, for error messages. */
     String describe(RpcRequest<?, ?> request) {
-        String user = options.credentials()
-                .filter(Credentials.UserPassword.class::isInstance)
-                .map(credentials -> " as user " + ((Credentials.UserPassword) credentials).user())
+        String user = user().map(name -> " as user " + name)
                 .orElse("");
         return RequestText.of(request) + user;
     }

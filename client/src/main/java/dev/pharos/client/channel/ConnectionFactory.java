@@ -1,4 +1,5 @@
 package dev.pharos.client.channel;
+import dev.pharos.wire.tls.ClientTls;
 
 import dev.pharos.client.model.Endpoint;
 import io.grpc.netty.NegotiationType;
@@ -22,14 +23,14 @@ final class ConnectionFactory {
     private final ConnectionOptions options;
     private final TransportMetrics metrics;
     private final EventLoopGroup eventLoops;
-    private @Nullable SslContextLoader tls;
+    private @Nullable ReloadingSslContext tls;
 
     /** @throws IllegalArgumentException if the TLS files can't be used */
     ConnectionFactory(ConnectionOptions options, EventLoopGroup eventLoops, TransportMetrics metrics) {
         this.options = options;
         this.metrics = metrics;
         this.eventLoops = eventLoops;
-        this.tls = options.tls().map(SslContextLoader::new).orElse(null);
+        this.tls = options.tls().map(ReloadingSslContext::new).orElse(null);
     }
 
     GrpcConnection create(Endpoint endpoint) {
@@ -47,8 +48,8 @@ final class ConnectionFactory {
                     .keepAliveTimeout(options.keepAlive().timeout().toNanos(), TimeUnit.NANOSECONDS);
         }
         if (usesTls(endpoint)) {
-            builder.negotiationType(NegotiationType.TLS).sslContext(tls().reloadingContext());
-            options.tls().flatMap(TlsOptions::serverName).ifPresent(builder::overrideAuthority);
+            builder.negotiationType(NegotiationType.TLS).sslContext(tls());
+            options.tls().flatMap(ClientTls::serverName).ifPresent(builder::overrideAuthority);
         } else {
             builder.negotiationType(NegotiationType.PLAINTEXT);
         }
@@ -94,9 +95,9 @@ final class ConnectionFactory {
         };
     }
 
-    private synchronized SslContextLoader tls() {
+    private synchronized ReloadingSslContext tls() {
         if (tls == null) {
-            tls = new SslContextLoader(TlsOptions.defaults());
+            tls = new ReloadingSslContext(new ClientTls(Optional.empty(), Optional.empty(), Optional.empty()));
         }
         return tls;
     }

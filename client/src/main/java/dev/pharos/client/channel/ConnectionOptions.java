@@ -1,4 +1,6 @@
 package dev.pharos.client.channel;
+import java.util.function.Supplier;
+import dev.pharos.wire.tls.ClientTls;
 
 import dev.pharos.client.model.Endpoint;
 import java.time.Duration;
@@ -16,13 +18,22 @@ import java.util.Optional;
  */
 public record ConnectionOptions(
         List<Endpoint> endpoints,
-        Optional<TlsOptions> tls,
-        Optional<Credentials> credentials,
+        Optional<ClientTls> tls,
+        Optional<Login> login,
         Duration connectTimeout,
         KeepAlive keepAlive,
         MessageLimits messageLimits,
         Duration failbackInterval,
         Optional<Duration> autoSyncInterval) {
+    /**
+     * How the client gets its token.
+     *
+     * @param user empty if the secret is the token itself
+     * @param secrets gives the token, or the passwords to try; throws an {@link IllegalArgumentException} if it can't
+     * @param isRenewable whether there may be a better token after a server has rejected one
+     */
+    public record Login(Optional<String> user, Supplier<List<String>> secrets, boolean isRenewable) {}
+
     /** HTTP/2 pings: their interval, and how long to wait for an answer. A zero interval disables them. */
     public record KeepAlive(Duration time, Duration timeout) {
         private static final KeepAlive DISABLED = new KeepAlive(Duration.ZERO, Duration.ZERO);
@@ -62,8 +73,7 @@ public record ConnectionOptions(
         return new ConnectionOptions(
                 List.of(endpoint),
                 tls,
-                credentials,
-                connectTimeout,
+                login, connectTimeout,
                 keepAlive,
                 messageLimits,
                 failbackInterval,

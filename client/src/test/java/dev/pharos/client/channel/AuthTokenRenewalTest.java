@@ -1,5 +1,7 @@
 package dev.pharos.client.channel;
 
+import dev.pharos.client.Credentials;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -122,7 +122,7 @@ final class ClusterChannelTest {
         try (LocalCluster cluster = LocalCluster.start(folder);
                 Client client = Client.builder()
                         .endpoints(List.of(cluster.endpoint()))
-                        .messageLimits(new MessageLimits(100, Integer.MAX_VALUE))
+                        .maxRequestBytes(100)
                         .build()) {
             CallFailedException failure =
                     failureOf(client.rpc().kv().put(Requests.put("a", "1".repeat(100)), Requests.TIMEOUT));

@@ -1,11 +1,13 @@
 package dev.pharos.client.channel;
 
+import dev.pharos.client.TlsOptions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
-import dev.pharos.client.channel.TlsOptions.Verification;
+import dev.pharos.client.TlsOptions.Verification;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;

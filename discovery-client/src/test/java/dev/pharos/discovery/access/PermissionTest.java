@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
-import dev.pharos.client.channel.Credentials;
+import dev.pharos.client.Credentials;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;

@@ -64,7 +64,7 @@ record TlsMaterial(
                 Suppliers.memoize(() -> trustManager(authorities)),
                 files.crlFile()
                         .map(Path::of)
-                        .map(TlsMaterial::loadRevocationLists)
+                        .map(PemFiles::loadRevocationLists)
                         .orElse(List.of()));
     }
 
@@ -80,21 +80,6 @@ record TlsMaterial(
             return Optional.of(PemFiles.loadIdentity(Path.of(certificate.get()), Path.of(key.get())));
         } catch (IllegalArgumentException unusable) {
             throw new IllegalArgumentException(names + ": " + unusable.getMessage(), unusable);
-        }
-    }
-
-    /** An empty file is an error, because a list that is being rewritten must not let revoked clients in. */
-    private static List<CRL> loadRevocationLists(Path file) {
-        try {
-            List<CRL> lists = List.copyOf(CertificateFactory.getInstance("X.509")
-                    .generateCRLs(new ByteArrayInputStream(PemFiles.read(file))));
-            if (lists.isEmpty()) {
-                throw new CRLException("it is empty");
-            }
-            return lists;
-        } catch (GeneralSecurityException malformed) {
-            throw new IllegalArgumentException(
-                    file + " is not a revocation list in PEM or DER: " + malformed.getMessage(), malformed);
         }
     }
 

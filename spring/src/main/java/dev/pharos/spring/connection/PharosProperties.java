@@ -1,7 +1,7 @@
 package dev.pharos.spring.connection;
 
-import dev.pharos.client.channel.Credentials;
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

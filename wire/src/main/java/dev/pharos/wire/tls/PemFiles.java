@@ -1,4 +1,6 @@
 package dev.pharos.wire.tls;
+import java.security.cert.CRLException;
+import java.security.cert.CRL;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -82,6 +84,24 @@ public final class PemFiles {
             throw new IllegalArgumentException("no certificate found in " + file);
         }
         return found.toArray(new X509Certificate[0]);
+    }
+
+    /**
+     * Reads the revocation lists in a file, in PEM or DER.
+     *
+     * @throws IllegalArgumentException if there are none: a file that is being rewritten must not let revoked clients in
+     */
+    public static List<CRL> loadRevocationLists(Path file) {
+        try {
+            List<CRL> lists = List.copyOf(CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(read(file))));
+            if (lists.isEmpty()) {
+                throw new CRLException("it is empty");
+            }
+            return lists;
+        } catch (GeneralSecurityException malformed) {
+            throw new IllegalArgumentException(
+                    file + " is not a revocation list in PEM or DER: " + malformed.getMessage(), malformed);
+        }
     }
 
     private static List<PemBlock> blocks(Path file) {

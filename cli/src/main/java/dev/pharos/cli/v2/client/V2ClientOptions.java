@@ -1,6 +1,6 @@
 package dev.pharos.cli.v2.client;
 
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.wire.tls.ClientTls;
 import java.time.Duration;
 import java.util.List;
 
@@ -16,7 +16,7 @@ import java.util.List;
  */
 public record V2ClientOptions(
         List<String> endpoints,
-        TlsOptions tls,
+        ClientTls tls,
         String credentials,
         Duration connectTimeout,
         Duration responseTimeout,

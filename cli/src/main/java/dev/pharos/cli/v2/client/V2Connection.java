@@ -1,4 +1,8 @@
 package dev.pharos.cli.v2.client;
+import java.security.cert.PKIXReason;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathBuilderException;
 
 import dev.pharos.cli.text.ByteText;
 import java.io.BufferedInputStream;
@@ -269,4 +273,19 @@ final class V2Connection implements AutoCloseable {
             return -1;
         }
     }
+
+    /** Whether a handshake failed because no trusted CA has signed the certificate of the server. */
+    private static boolean isUnknownAuthority(Exception failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathValidatorException invalid) {
+                return invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                        || invalid.getReason() == BasicReason.INVALID_SIGNATURE;
+            }
+            if (cause instanceof CertPathBuilderException) {
+                return true;
+            }
+        }
+        return false;
+    }
+
 }

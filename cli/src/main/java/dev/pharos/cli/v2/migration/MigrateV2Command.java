@@ -11,7 +11,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
-import dev.pharos.client.channel.TlsOptions;
+import dev.pharos.wire.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -68,12 +68,10 @@ public final class MigrateV2Command implements Command {
         List<String> destination = command.endpoints();
         ParsedArguments arguments = command.arguments();
         try {
-            TlsOptions tls = new TlsOptions(
+            ClientTls tls = new ClientTls(
                     file(arguments, "cacert"),
                     file(arguments, "cert"),
-                    file(arguments, "key"),
-                    TlsOptions.Verification.CHECKED,
-                    Optional.empty());
+                    file(arguments, "key"));
             boolean requiresTls = isSameCluster(arguments)
                     && (!arguments.isTrue("insecure-transport") || arguments.isTrue("insecure-skip-tls-verify"));
             List<String> endpoints = (isSameCluster(arguments) ? destination : arguments.strings(SOURCE_ENDPOINTS))

@@ -1,4 +1,5 @@
 package dev.pharos.server.bootstrap.discovery;
+import dev.pharos.wire.tls.ClientTls;
 
 import dev.pharos.server.config.ClusterDiscoveryOptions;
 import dev.pharos.server.config.ClusterDiscoveryOptions.Credentials;
@@ -81,18 +82,9 @@ public final class EndpointConnection implements AutoCloseable {
             throw new ClusterDiscoveryException("set both --discovery-cert and --discovery-key");
         }
         try {
-            SslContextBuilder builder = GrpcSslContexts.forClient();
-            given.caFile().map(Path::of).map(PemFiles::loadCertificates).ifPresent(builder::trustManager);
-            if (given.insecureSkipTlsVerify()) {
-                builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
-            }
-            given.certFile()
-                    .map(file -> PemFiles.loadIdentity(
-                            Path.of(file), Path.of(given.keyFile().orElseThrow())))
-                    .ifPresent(own -> builder.keyManager(own.key(), own.certificates()));
-            return builder.build();
-        } catch (SSLException | IllegalArgumentException unusable) {
-            throw new ClusterDiscoveryException("TLS can't be set up: " + unusable.getMessage());
+            return new ClientTls(given.caFile().map(Path::of), given.certFile().map(Path::of), given.keyFile().map(Path::of), !given.insecureSkipTlsVerify(), Optional.empty()).loadForGrpc();
+        } catch (IllegalArgumentException unusable) {
+            throw new ClusterDiscoveryException("the --discovery flags for TLS: " + unusable.getMessage());
         }
     }
 

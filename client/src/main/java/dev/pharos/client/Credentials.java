@@ -1,27 +1,10 @@
-package dev.pharos.client.channel;
+package dev.pharos.client;
 
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** How the client authenticates to servers with authentication enabled. */
 public sealed interface Credentials {
-    /**
-     * Checks that the file, if there is one, can be used.
-     *
-     * @throws IllegalArgumentException if it can't
-     */
-    default void validate() {
-        AuthTokenCache.secretsOf(this);
-    }
-
-    /** Returns the user that logs in; empty for a token. */
-    default Optional<String> userName() {
-        if (this instanceof UserPassword login) {
-            return Optional.of(login.user());
-        }
-        return this instanceof PasswordFile login ? Optional.of(login.user()) : Optional.empty();
-    }
-
     /** A user name and password. The client logs in on the first call, and again when a server rejects the token. */
     record UserPassword(String user, String password) implements Credentials {
         @Override

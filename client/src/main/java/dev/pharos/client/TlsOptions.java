@@ -1,4 +1,5 @@
-package dev.pharos.client.channel;
+package dev.pharos.client;
+import dev.pharos.wire.tls.ClientTls;
 
 import java.nio.file.Path;
 import java.util.Optional;
@@ -55,6 +56,10 @@ public record TlsOptions(
      * @throws IllegalArgumentException if they can't
      */
     public void validate() {
-        SslContextLoader.load(this);
+        toClientTls().loadForGrpc();
+    }
+
+    ClientTls toClientTls() {
+        return new ClientTls(caCertificates, certificate, key, verification == Verification.CHECKED, serverName);
     }
 }
