@@ -111,6 +111,7 @@
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <dnsjava.version>3.7.1</dnsjava.version>
+    <diffutils.version>4.18</diffutils.version>
     <pebble.version>4.1.2</pebble.version>
     <dropwizard.version>4.2.39</dropwizard.version>
     <micrometer.version>1.16.9</micrometer.version>
@@ -274,6 +275,11 @@
         <groupId>dnsjava</groupId>
         <artifactId>dnsjava</artifactId>
         <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${diffutils.version}</version>
       </dependency>
       <dependency>
         <groupId>io.pebbletemplates</groupId>

@@ -49,6 +49,12 @@
       <artifactId>grpc-netty</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Only for DiscoveryJsonCodec. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

@@ -1,4 +1,5 @@
 package dev.pharos.agent;
+import dev.pharos.client.program.ConnectionMixin;
 
 import dev.pharos.agent.dns.DnsRecords;
 import dev.pharos.agent.listen.TcpGateway;
@@ -128,7 +129,7 @@ interface AgentCommand {
             description = "Forwards TCP connections to the members; see docs/use/agent-etcd.md.")
     final class Gateway implements AgentCommand {
         @Mixin
-        final ClusterFlags.Common cluster = new ClusterFlags.Common(ConnectionFlags.LOCATION);
+        final ConnectionMixin cluster = new ConnectionMixin(ConnectionFlags.LOCATION);
 
         @Option(names = "--listen-addr", paramLabel = "HOST:PORT", description = "address for clients")
         String address = EndpointFlags.DEFAULT_ADDRESS;

@@ -1,4 +1,5 @@
 package dev.pharos.agent;
+import dev.pharos.client.program.Systemd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -28,11 +29,8 @@ public final class AgentMain {
     private AgentMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        setDefault("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
+        System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
         configureLog();
-        // The JDK's HTTP server would wait for slow clients forever. These are seconds.
-        setDefault("sun.net.httpserver.maxReqTime", "10");
-        setDefault("sun.net.httpserver.maxRspTime", "10");
         try {
             CommandLine commandLine = AgentCommand.parse(List.of(arguments));
             if (commandLine.isUsageHelpRequested()) {
@@ -44,7 +42,7 @@ public final class AgentMain {
             AgentLifecycle.LOG.log(System.Logger.Level.INFO, "starting the agent of Pharos {0}", BuildInfo.current());
             AgentLifecycle agent = commandLine.<AgentCommand>getCommand().start();
             Runtime.getRuntime().addShutdownHook(new Thread(agent::close, "shutdown"));
-            notifySystemd();
+            Systemd.notifyReady();
             new CountDownLatch(1).await();
         } catch (UnmatchedArgumentException unknown) {
             String similar = String.join(" or ", unknown.getSuggestions());
@@ -59,20 +57,6 @@ public final class AgentMain {
             exit(2, FileDescriptor.err, "pharos agent: " + invalid.getMessage() + "\n--help lists the options.");
         } catch (IOException failure) {
             exit(1, FileDescriptor.err, "pharos agent: " + failure.getMessage());
-        }
-    }
-
-    /**
-     * For units with {@code Type=notify}. Java can't send the datagram itself, so they need {@code NotifyAccess=all}.
-     */
-    private static void notifySystemd() {
-        if (System.getenv("NOTIFY_SOCKET") != null) {
-            try {
-                new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
-            } catch (IOException failure) {
-                AgentLifecycle.LOG.log(
-                        System.Logger.Level.WARNING, "systemd isn''t told of the start: {0}", failure.getMessage());
-            }
         }
     }
 
@@ -91,10 +75,6 @@ public final class AgentMain {
                 }
             });
         }
-    }
-
-    private static void setDefault(String property, String value) {
-        System.getProperties().putIfAbsent(property, value);
     }
 
     private static void exit(int status, FileDescriptor stream, String message) {

@@ -1,28 +1,21 @@
 package dev.pharos.agent;
+import dev.pharos.client.program.ConnectionMixin;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
-import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
 import dev.pharos.client.model.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The flags that say how the agent connects to a cluster. */
 final class ClusterFlags {
     @Mixin
-    final Common common = new Common(ConnectionFlags.ALL);
+    final ConnectionMixin common = new ConnectionMixin(ConnectionFlags.ALL);
 
     @Option(
             names = "--endpoints-auto-sync-interval",
@@ -80,41 +73,4 @@ final class ClusterFlags {
         return connect(urls);
     }
 
-    /** The {@link ConnectionFlags} as a mixin. */
-    static final class Common {
-        private final List<OptionSpec> options = new ArrayList<>();
-
-        Common(List<ConnectionFlags.Definition> flags) {
-            for (ConnectionFlags.Definition flag : flags) {
-                options.add(OptionSpec.builder("--" + flag.name())
-                        .type(flag.label().isEmpty() ? Boolean.class : String.class)
-                        .paramLabel(flag.label())
-                        .description(flag.description())
-                        .build());
-            }
-        }
-
-        @Spec
-        void addTo(CommandSpec command) {
-            options.forEach(command::addOption);
-        }
-
-        ConnectionFlags values() {
-            Map<String, String> given = new HashMap<>();
-            options.stream()
-                    .filter(option -> option.getValue() != null)
-                    .forEach(option ->
-                            given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
-            return ConnectionFlags.of(given, System.getenv());
-        }
-
-        /** @throws IOException if DNS has none, which is no mistake in the command line */
-        List<ConnectionFlags.Member> members() throws IOException {
-            try {
-                return values().members();
-            } catch (IllegalArgumentException none) {
-                throw new IOException(none.getMessage(), none);
-            }
-        }
-    }
 }

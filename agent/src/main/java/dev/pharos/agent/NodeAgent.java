@@ -1,4 +1,5 @@
 package dev.pharos.agent;
+import dev.pharos.client.program.ProgramMetrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,8 +21,8 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
-import dev.pharos.discovery.model.DiscoveryKeys;
-import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.recipes.cache.PrefixCache;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -62,7 +63,8 @@ final class NodeAgent {
     private final ScheduledExecutorService timer =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
 
-    private final AgentLifecycle parts = new AgentLifecycle();
+    private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_");
+private final AgentLifecycle parts = new AgentLifecycle();
 
     private NodeAgent(AgentOptions options) {
         this.options = options;
@@ -95,7 +97,7 @@ final class NodeAgent {
                 .map(InetSocketAddress::getAddress)
                 .filter(address -> !address.isAnyLocalAddress())
                 .orElse(InetAddress.getLoopbackAddress());
-        DnsResponder responder = new DnsResponder(zones, options.dns(), ownAddress);
+        DnsResponder responder = new DnsResponder(zones, options.dns(), ownAddress, metrics);
 
         DiscoveryClient discovery =
                 own(DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(keys)));
@@ -116,7 +118,7 @@ final class NodeAgent {
                 "HTTP",
                 "--http-addr",
                 options.httpAddress,
-                address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, responder, proxy)));
+                address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, metrics, proxy)));
         Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,

@@ -10,7 +10,7 @@ import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.etcdnaming.EtcdNamingClient;
 import dev.pharos.discovery.metrics.DiscoveryHealth;
 import dev.pharos.discovery.metrics.ServiceStats;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;

@@ -3,7 +3,7 @@ package dev.pharos.discovery;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 

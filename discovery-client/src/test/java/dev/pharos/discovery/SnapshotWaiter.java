@@ -2,7 +2,7 @@ package dev.pharos.discovery;
 
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

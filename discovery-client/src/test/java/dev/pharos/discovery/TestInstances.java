@@ -1,8 +1,8 @@
 package dev.pharos.discovery;
 
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Instant;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.pharos.agent.dns;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import io.netty.util.NetUtil;
 import java.io.ByteArrayOutputStream;
 import java.net.Inet4Address;

@@ -1,4 +1,7 @@
 package dev.pharos.agent.dns;
+import java.util.function.Function;
+import com.codahale.metrics.Counter;
+import dev.pharos.client.program.ProgramMetrics;
 
 import dev.pharos.agent.dns.DnsZone.Answer;
 import dev.pharos.agent.dns.DnsZone.Entry;
@@ -10,13 +13,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
@@ -56,7 +54,7 @@ public final class DnsResponder {
     private final List<DnsZone> zones;
     private final DnsOptions options;
     private final InetAddress ownAddress;
-    private final Map<Integer, LongAdder> responses = new ConcurrentHashMap<>();
+    private final Function<String, Counter> responses;
 
     /** How a question has come. */
     public enum Transport {
@@ -65,19 +63,13 @@ public final class DnsResponder {
     }
 
     /** @param ownAddress the address of the zones' name server */
-    public DnsResponder(List<DnsZone> zones, DnsOptions options, InetAddress ownAddress) {
+    public DnsResponder(List<DnsZone> zones, DnsOptions options, InetAddress ownAddress, ProgramMetrics metrics) {
         this.zones = zones.stream()
                 .sorted(Comparator.comparing(zone -> -zone.origin().labels()))
                 .toList();
         this.options = options;
         this.ownAddress = ownAddress;
-    }
-
-    /** Returns the number of responses so far, by the names of their codes. */
-    public SortedMap<String, Long> responseCounts() {
-        SortedMap<String, Long> counts = new TreeMap<>();
-        responses.forEach((rcode, count) -> counts.put(Rcode.string(rcode), count.sum()));
-        return counts;
+this.responses = metrics.counters("dns_responses_total", "Responses to DNS questions, by their code.", "rcode");
     }
 
     /** Returns the response; empty for what isn't a question, because two servers could answer each other forever. */
@@ -92,7 +84,7 @@ public final class DnsResponder {
             query = new Message((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff));
         }
         Response response = answer(query);
-        responses.computeIfAbsent(response.rcode, first -> new LongAdder()).increment();
+        responses.apply(Rcode.string(response.rcode)).inc();
         OPTRecord edns = query.getOPT();
         int udpBytes = edns == null
                 ? CLASSIC_UDP_BYTES

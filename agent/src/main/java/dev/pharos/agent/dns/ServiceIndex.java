@@ -8,7 +8,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.discovery.catalog.CatalogUpdate;
 import dev.pharos.discovery.catalog.ServiceCatalog;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.text.GoDuration;
 import io.netty.util.concurrent.DefaultThreadFactory;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;

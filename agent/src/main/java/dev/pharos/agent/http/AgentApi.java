@@ -1,28 +1,24 @@
 package dev.pharos.agent.http;
+import java.util.concurrent.CompletableFuture;
+import dev.pharos.client.program.ProgramMetrics;
+import dev.pharos.client.program.HttpService.Request;
+import dev.pharos.client.program.HttpService.Reply;
+import dev.pharos.client.program.HttpService;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
-import dev.pharos.agent.listen.MonitoringPages;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.wire.dns.HostHeader;
+import dev.pharos.wire.registry.InstanceAttributes;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -38,14 +34,14 @@ public final class AgentApi implements AutoCloseable {
     private static final int MAX_WAITING_REQUESTS = 256;
 
     private final Sources sources;
-    private final HttpServer server;
+    private final HttpService server;
     private final ExecutorService threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             0,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS),
-            new DefaultThreadFactory("http", true));
+            new DefaultThreadFactory("api", true));
 
     /**
      * What the API shows and changes.
@@ -58,14 +54,8 @@ public final class AgentApi implements AutoCloseable {
             ServiceDefinitionFolder files,
             ServiceDefinitionFolder saved,
             ServiceIndex index,
-            DnsResponder dns,
+            ProgramMetrics metrics,
             Optional<EtcdProxy> proxy) {}
-
-    private record Reply(int status, String contentType, String body) {
-        static Reply text(int status, String line) {
-            return new Reply(status, "text/plain; charset=utf-8", line + "\n");
-        }
-    }
 
     /**
      * Starts to listen.
@@ -77,37 +67,22 @@ public final class AgentApi implements AutoCloseable {
             throw new IOException("the API has no users, so it only listens on loopback addresses such as 127.0.0.1");
         }
         this.sources = sources;
-        this.server = HttpServer.create(address, 0);
-        server.setExecutor(threads);
-        server.createContext("/", this::handle);
-        server.start();
+        sources.metrics()
+ .add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
+ .add("definitions_with_problems", "Service definitions that are invalid, or can't be registered.", this::troubledDefinitions);
+        this.server = new HttpService(address, connection -> {}, request -> CompletableFuture.supplyAsync(() -> reply(request), threads));
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Reply reply = reply(exchange);
-            byte[] body = reply.body().getBytes(UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", reply.contentType());
-            exchange.sendResponseHeaders(reply.status(), body.length);
-            exchange.getResponseBody().write(body);
-        }
-    }
-
-    private Reply reply(HttpExchange exchange) {
-        // A web page in a browser on this machine could otherwise register addresses of its choice.
-        Headers headers = exchange.getRequestHeaders();
-        if (!HostHeader.isLocal(headers.getFirst("Host")) || headers.containsKey("Origin")) {
-            return Reply.text(403, MonitoringPages.FOR_PROGRAMS);
-        }
-        String path = exchange.getRequestURI().getPath();
-        boolean isService = path.startsWith(SERVICES + "/");
+    private Reply reply(Request request) {
+        String path = request.path();
+boolean isService = path.startsWith(SERVICES + "/");
         String label = isService ? path.substring(SERVICES.length() + 1) : "";
         try {
-            return switch (exchange.getRequestMethod() + " " + (isService ? SERVICES + "/NAME" : path)) {
+            return switch (request.method() + " " + (isService ? SERVICES + "/NAME" : path)) {
                 case "GET /health" -> health();
                 case "GET /metrics" -> metrics();
                 case "GET " + SERVICES -> list();
-                case "PUT " + SERVICES + "/NAME" -> put(label, exchange.getRequestBody());
+                case "PUT " + SERVICES + "/NAME" -> put(label, request.body());
                 case "DELETE " + SERVICES + "/NAME" ->
                     sources.saved().delete(label)
                             ? Reply.text(202, "deregistering " + label)
@@ -127,27 +102,21 @@ public final class AgentApi implements AutoCloseable {
         }
     }
 
-    private Reply put(String label, InputStream body) throws IOException {
-        byte[] definition = body.readNBytes(ServiceDefinitionFolder.MAX_DEFINITION_BYTES + 1);
-        if (definition.length > ServiceDefinitionFolder.MAX_DEFINITION_BYTES) {
-            return Reply.text(413, "a definition may have " + ServiceDefinitionFolder.MAX_DEFINITION_BYTES + " bytes");
-        }
-        sources.saved().put(label, new String(definition, UTF_8));
-        return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
+    private Reply put(String label, String definition) throws IOException {
+sources.saved().put(label, definition);
+return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
     }
 
     private Reply list() {
         JsonArray services = new JsonArray();
         sources.files().statuses().forEach(status -> services.add(toJson(status, "file")));
         sources.saved().statuses().forEach(status -> services.add(toJson(status, "api")));
-        return new Reply(
-                200,
-                "application/json",
+        return Reply.json(200,
                 new GsonBuilder()
                                 .setPrettyPrinting()
                                 .disableHtmlEscaping()
                                 .create()
-                                .toJson(services) + "\n");
+                                .toJson(services));
     }
 
     private static JsonObject toJson(ServiceDefinitionFolder.Status status, String source) {
@@ -179,33 +148,25 @@ public final class AgentApi implements AutoCloseable {
                 : Reply.text(200, "ok");
     }
 
-    private Reply metrics() {
+    private double registryAgeSeconds() {
         Duration age = sources.index().age();
-        List<String> lines = new ArrayList<>(List.of(
-                "# TYPE pharos_agent_registry_age_seconds gauge",
-                "pharos_agent_registry_age_seconds "
-                        + (age.equals(DnsZone.NEVER_FILLED) ? "+Inf" : Long.toString(age.toSeconds())),
-                "# TYPE pharos_agent_dns_responses_total counter"));
-        sources.dns()
-                .responseCounts()
-                .forEach((rcode, count) ->
-                        lines.add("pharos_agent_dns_responses_total{rcode=\"" + rcode + "\"} " + count));
-        long troubled = Stream.concat(sources.files().statuses().stream(), sources.saved().statuses().stream())
+        return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
+    }
+
+    private double troubledDefinitions() {
+        return (double) Stream.concat(sources.files().statuses().stream(), sources.saved().statuses().stream())
                 .filter(status -> !status.problem().isEmpty())
                 .count();
-        lines.addAll(List.of(
-                "# TYPE pharos_agent_definitions_with_problems gauge",
-                "pharos_agent_definitions_with_problems " + troubled));
-        sources.proxy()
-                .ifPresent(proxy -> lines.addAll(proxy.metrics()
-                        .completeOnTimeout(List.of(), METRICS_SECONDS, TimeUnit.SECONDS)
-                        .join()));
-        return Reply.text(200, String.join("\n", lines));
+    }
+
+    private Reply metrics() {
+        String ofProxy = sources.proxy().map(proxy -> proxy.metrics().completeOnTimeout("", METRICS_SECONDS, TimeUnit.SECONDS).join()).orElse("");
+        return Reply.metrics(sources.metrics().text() + ofProxy);
     }
 
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
         threads.shutdownNow();
     }
 }

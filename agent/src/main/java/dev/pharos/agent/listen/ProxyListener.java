@@ -1,4 +1,5 @@
 package dev.pharos.agent.listen;
+import dev.pharos.client.program.HttpService;
 
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A port for gRPC that also serves the {@link MonitoringPages}, as that of etcd's proxy does. */
+/** A port for gRPC that also serves pages for monitoring, as that of etcd's proxy does. */
 public final class ProxyListener implements AutoCloseable {
     private static final int BACKLOG = 4096;
 
@@ -53,7 +54,7 @@ public final class ProxyListener implements AutoCloseable {
 
     /** Starts to listen. The event loop runs all connections and calls. */
     public static ProxyListener open(
-            Options options, EventLoop loop, HandlerRegistry methods, MonitoringPages.Source pages) throws IOException {
+            Options options, EventLoop loop, HandlerRegistry methods, HttpService.Handler pages) throws IOException {
         Pings pings = options.pings();
         CallLimits limits = new CallLimits(options.maxRequestBytes(), loop);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
@@ -99,7 +100,7 @@ public final class ProxyListener implements AutoCloseable {
         server.shutdownNow();
     }
 
-    private record Negotiator(Optional<ProxyTls> tls, MonitoringPages.Source pages, CallLimits limits)
+    private record Negotiator(Optional<ProxyTls> tls, HttpService.Handler pages, CallLimits limits)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -156,7 +157,7 @@ public final class ProxyListener implements AutoCloseable {
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             } else {
                 InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());
-                MonitoringPages.install(ctx.pipeline(), negotiator.pages());
+                HttpService.serve(ctx.pipeline(), negotiator.pages());
             }
             ctx.pipeline().remove(this);
         }

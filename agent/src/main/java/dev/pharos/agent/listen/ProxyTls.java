@@ -13,14 +13,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
-import java.io.ByteArrayInputStream;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRL;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +111,7 @@ public final class ProxyTls {
     }
 
     /** Puts TLS in front of the other handlers of a new connection. */
-    void install(Channel connection) {
+    public void install(Channel connection) {
         Material current = material.refresh();
         SslHandler tls = current.context().newHandler(connection.alloc());
         connection.pipeline().addFirst(tls, new HandshakeCheck(tls, current.revocations()));

@@ -1,4 +1,5 @@
 package dev.pharos.agent.listen;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 
 import dev.pharos.wire.dns.SrvRecord;
 import io.netty.bootstrap.Bootstrap;
@@ -74,7 +75,8 @@ public final class TcpGateway implements AutoCloseable {
                     }
                 });
         try {
-            MonitoringPages.bind(server, address);
+            ChannelFuture bound = server.channel(NioServerSocketChannel.class).bind(address).awaitUninterruptibly();
+if (!bound.isSuccess()) { throw new IOException(bound.cause().getMessage(), bound.cause()); }
         } catch (IOException unusable) {
             close();
             throw unusable;

@@ -1,6 +1,10 @@
 package dev.pharos.agent.proxy;
+import com.google.gson.JsonObject;
+import dev.pharos.client.program.ProgramMetrics;
+import dev.pharos.client.program.HttpService.Request;
+import dev.pharos.client.program.HttpService.Reply;
+import dev.pharos.client.program.HttpService;
 
-import dev.pharos.agent.listen.MonitoringPages;
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
 import dev.pharos.agent.relay.Caller;
@@ -34,14 +38,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An etcd endpoint in front of a cluster. Callers have their own permissions, never those of the agent. Its public
  * methods are thread-safe.
  */
-public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
+public final class EtcdProxy implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EtcdProxy.class.getName());
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Probe HEALTH =
@@ -71,7 +74,8 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
     private final SharedLeaseRenewals renewals;
     private final @Nullable ProxyMembers members;
     private final Map<LocalCall, EtcdMethod> openCalls = new HashMap<>();
-    private long startedCalls;
+    private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_proxy_");
+private long startedCalls;
 
     /** Starts to load the views. The client must stay open until this is closed. */
     public EtcdProxy(Client client, Options options) {
@@ -86,7 +90,15 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
         this.renewals = new SharedLeaseRenewals(upstream);
         this.members =
                 options.members().map(own -> new ProxyMembers(client, own)).orElse(null);
-        upstream.loop().execute(views::start);
+        metrics.add("calls_total", "Calls that local programs have started.", () -> (double) startedCalls)
+ .add("open_calls", "Calls and streams that have not ended.", openCalls::size)
+ .add("local_reads_total", "Reads that a local copy has answered.", () -> (double) views.localReads())
+ .add("stale_reads_total", "Those of them that the cluster could not confirm.", () -> (double) views.staleReads())
+ .add("live_views", "Followed prefixes whose copy is current.", () -> (double) views.liveViews())
+ .add("watches", "Watches of local programs.", () -> (double) watches.watchCount())
+ .add("cluster_watches", "Watches on the cluster that serve them.", () -> (double) watches.feedCount())
+ .add("cluster_keep_alive_streams", "Streams to the cluster that renew leases.", () -> (double) renewals.streamCount());
+upstream.loop().execute(views::start);
     }
 
     /** Serves the etcd API and the pages for monitoring at an address, until the result is closed. */
@@ -97,7 +109,7 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
                 return define(EtcdMethod.named(fullName));
             }
         };
-        ProxyListener listener = ProxyListener.open(listenerOptions, upstream.loop(), methods, this);
+        ProxyListener listener = ProxyListener.open(listenerOptions, upstream.loop(), methods, this::page);
         return () -> stop(listener);
     }
 
@@ -123,7 +135,7 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
 
     /** Serves only the pages for monitoring at an address, until the result is closed. */
     public AutoCloseable listenForMonitoring(InetSocketAddress address, Optional<ProxyTls> tls) throws IOException {
-        return MonitoringPages.listen(address, tls, upstream.loop(), this);
+        return new HttpService(address, connection -> tls.ifPresent(secure -> secure.install(connection)), this::page);
     }
 
     private ServerMethodDefinition<byte[], byte[]> define(EtcdMethod method) {
@@ -166,41 +178,29 @@ public final class EtcdProxy implements MonitoringPages.Source, AutoCloseable {
         return forwarding;
     }
 
+    private CompletableFuture<Reply> page(Request request) {
+        return switch (request.path()) {
+            case "/health", "/proxy/health" -> health();
+            case "/metrics", "/proxy/metrics" -> metrics().thenApply(Reply::metrics);
+            default -> CompletableFuture.completedFuture(Reply.text(404, "the agent serves gRPC, /health and /metrics here; ask a member for /v2, /v3 and other pages"));
+        };
+    }
+
     /** A refusal also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
-    @Override
-    public CompletableFuture<Optional<String>> findProblem() {
-        CompletableFuture<Optional<String>> problem = new CompletableFuture<>();
-        upstream.loop()
-                .execute(() -> probes.ask(
-                        HEALTH,
-                        result -> problem.complete(
-                                result.isUnavailable()
-                                        ? Optional.of("no member with a leader answers: "
-                                                + result.status().getDescription())
-                                        : Optional.empty())));
-        return problem;
+    private CompletableFuture<Reply> health() {
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        upstream.loop().execute(() -> probes.ask(HEALTH, result -> {
+            JsonObject json = new JsonObject();
+            json.addProperty("health", Boolean.toString(!result.isUnavailable()));
+            json.addProperty("reason", result.isUnavailable() ? "no member with a leader answers: " + result.status().getDescription() : "");
+            reply.complete(Reply.json(result.isUnavailable() ? 503 : 200, json.toString()));
+        }));
+        return reply;
     }
 
-    @Override
-    public CompletableFuture<List<String>> metrics() {
-        return CompletableFuture.supplyAsync(
-                () -> Stream.of(
-                                metric("calls_total", startedCalls),
-                                metric("open_calls", openCalls.size()),
-                                metric("local_reads_total", views.localReads()),
-                                metric("stale_reads_total", views.staleReads()),
-                                metric("live_views", views.liveViews()),
-                                metric("watches", watches.watchCount()),
-                                metric("cluster_watches", watches.feedCount()),
-                                metric("cluster_keep_alive_streams", renewals.streamCount()))
-                        .flatMap(List::stream)
-                        .toList(),
-                upstream.loop());
-    }
-
-    private static List<String> metric(String suffix, long value) {
-        String name = "pharos_agent_proxy_" + suffix;
-        return List.of("# TYPE " + name + (name.endsWith("_total") ? " counter" : " gauge"), name + " " + value);
+    /** Returns the metrics as Prometheus' text. They are read on the event loop that owns them. */
+    public CompletableFuture<String> metrics() {
+        return CompletableFuture.supplyAsync(metrics::text, upstream.loop());
     }
 
     @Override

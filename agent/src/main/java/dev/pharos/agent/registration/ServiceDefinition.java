@@ -1,8 +1,8 @@
 package dev.pharos.agent.registration;
 
 import dev.pharos.discovery.health.HealthCheck;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.wire.text.GoDuration;
 import java.time.Duration;

@@ -1,17 +1,16 @@
 package dev.pharos.agent.registration;
+import dev.pharos.wire.retry.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
  * typing error must not take a service down.
  */
 public final class ServiceDefinitionFolder implements AutoCloseable {
-    public static final int MAX_DEFINITION_BYTES = 64 * 1024;
+    private static final int MAX_DEFINITION_BYTES = 64 * 1024;
 
     private static final System.Logger LOG = System.getLogger(ServiceDefinitionFolder.class.getName());
     private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
@@ -198,12 +197,8 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
         if (definitions.size() >= MAX_DEFINITIONS && !Files.exists(file)) {
             throw new IllegalArgumentException("this agent has " + MAX_DEFINITIONS + " services already; delete some");
         }
-        Path aside = folder.resolve(".new");
-        Files.writeString(aside, text);
-        sync(aside);
-        Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
-        sync(folder);
-        scan();
+        DurableFiles.replace(file, text);
+scan();
     }
 
     /**
@@ -211,7 +206,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
      */
     public synchronized boolean delete(String label) throws IOException {
         boolean existed = Files.deleteIfExists(fileOf(label));
-        sync(folder);
+        DurableFiles.syncFolder(folder);
         scan();
         return existed;
     }
@@ -224,11 +219,6 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
         return folder.resolve(label + ".yaml");
     }
 
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
-    }
 
     public synchronized List<Status> statuses() {
         List<Status> statuses = new ArrayList<>();

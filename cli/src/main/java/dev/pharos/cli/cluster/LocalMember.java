@@ -1,4 +1,5 @@
 package dev.pharos.cli.cluster;
+import dev.pharos.wire.retry.DurableFiles;
 
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.text.ByteText;
@@ -11,7 +12,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,9 +67,7 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
      * @param cluster the members at that time, as for {@code --initial-cluster}
      */
     void save(String state, String cluster) throws IOException {
-        Path draft = Files.createDirectories(folder).resolve(SETTINGS + ".new");
-        Files.write(draft, List.of("client=" + clientPort, "peer=" + peerPort, "state=" + state, "cluster=" + cluster));
-        Files.move(draft, folder.resolve(SETTINGS), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(Files.createDirectories(folder).resolve(SETTINGS), String.join("\n", "client=" + clientPort, "peer=" + peerPort, "state=" + state, "cluster=" + cluster, ""));
     }
 
     String name() {

@@ -15,7 +15,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.authpb.UserAddOptions;

@@ -7,7 +7,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.output.RegistryJson;
 import dev.pharos.cli.services.output.ServiceFormatter;
 import dev.pharos.cli.services.registry.ServiceRecord;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

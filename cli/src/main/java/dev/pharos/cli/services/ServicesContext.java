@@ -15,7 +15,7 @@ import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -191,7 +191,7 @@ final class V2Context implements AutoCloseable {
                 file(setting("ca-file").or(() -> variable("cacert"))),
                 file(hasOwnIdentity ? setting("cert-file") : variable("cert")),
                 file(hasOwnIdentity ? setting("key-file") : variable("key")),
-                ClientTls.Verification.CHECKED,
+                true,
                 serverName);
     }
 

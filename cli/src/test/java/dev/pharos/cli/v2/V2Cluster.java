@@ -1,4 +1,6 @@
 package dev.pharos.cli.v2;
+import java.util.Optional;
+import dev.pharos.wire.tls.ClientTls;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -7,7 +9,6 @@ import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
 import dev.pharos.cli.v2.client.V2KeysResult;
 import dev.pharos.cli.v2.client.V2Request;
-import dev.pharos.client.TlsOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class V2Cluster implements AutoCloseable {
     }
 
     static V2Client client(String... urls) {
-        return new V2Client(new V2ClientOptions(List.of(urls), TlsOptions.defaults(), "", TIMEOUT, TIMEOUT, TIMEOUT));
+        return new V2Client(new V2ClientOptions(List.of(urls), new ClientTls(Optional.empty(), Optional.empty(), Optional.empty()), "", TIMEOUT, TIMEOUT, TIMEOUT));
     }
 
     /** Starts one member, named {@code default}, on this data directory. Skips the test if the server is missing. */

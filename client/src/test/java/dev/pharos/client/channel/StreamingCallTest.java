@@ -1,6 +1,5 @@
 package dev.pharos.client.channel;
 
-import dev.pharos.client.Credentials;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +37,7 @@ final class StreamingCallTest {
         ConnectionOptions options = new ConnectionOptions(
                 Stream.of(endpoints).map(Endpoint::parse).toList(),
                 Optional.empty(),
-                Optional.of(new Credentials.UserPassword("me", "secret")),
+                Optional.of(new ConnectionOptions.Login(Optional.of("me"), () -> List.of("secret"), true)),
                 dialTimeout,
                 KeepAlive.disabled(),
                 MessageLimits.defaults(),

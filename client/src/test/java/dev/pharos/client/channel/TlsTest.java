@@ -1,4 +1,6 @@
 package dev.pharos.client.channel;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import dev.pharos.wire.tls.ClientTls;
 
 import dev.pharos.client.TlsOptions;
 
@@ -169,15 +171,15 @@ final class TlsTest {
     @Test
     void broken_new_files_are_reported_and_the_previous_content_stays_in_use() throws IOException {
         TestCertificate broken = copy(ours);
-        SslContextLoader tls = new SslContextLoader(options(theirs, broken, "example.org"));
-        assertThat(tls.current()).isNotNull();
+        ReloadingSslContext tls = new ReloadingSslContext(new ClientTls(Optional.empty(), Optional.of(broken.file()), Optional.of(broken.key())));
+        assertThat(tls.newEngine(UnpooledByteBufAllocator.DEFAULT)).isNotNull();
         assertThat(tls.reloadFailure()).isEmpty();
         Files.writeString(broken.key(), "half a fi");
-        assertThat(tls.current()).isNotNull();
+        assertThat(tls.newEngine(UnpooledByteBufAllocator.DEFAULT)).isNotNull();
         assertThat(tls.reloadFailure())
                 .contains(broken.key().toString(), "tls: failed to find any PEM data in key input");
         Files.copy(ours.key(), broken.key(), StandardCopyOption.REPLACE_EXISTING);
-        assertThat(tls.current()).isNotNull();
+        assertThat(tls.newEngine(UnpooledByteBufAllocator.DEFAULT)).isNotNull();
         assertThat(tls.reloadFailure()).isEmpty();
     }
 

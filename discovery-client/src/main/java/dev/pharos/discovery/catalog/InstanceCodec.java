@@ -1,9 +1,9 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.discovery.model.DiscoveryJsonCodec;
-import dev.pharos.discovery.model.DiscoveryKeys;
-import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.concurrent.CallbackThreadPool;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

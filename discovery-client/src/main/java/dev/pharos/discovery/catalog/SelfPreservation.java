@@ -1,7 +1,7 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Duration;
 import java.util.HashMap;

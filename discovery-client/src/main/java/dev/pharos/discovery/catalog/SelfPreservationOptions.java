@@ -1,6 +1,6 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.time.Duration;
 
 /**

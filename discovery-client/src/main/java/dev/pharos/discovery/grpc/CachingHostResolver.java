@@ -1,6 +1,6 @@
 package dev.pharos.discovery.grpc;
 
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package dev.pharos.discovery.grpc;
 
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import io.grpc.LoadBalancer.Subchannel;
 import java.util.HashMap;

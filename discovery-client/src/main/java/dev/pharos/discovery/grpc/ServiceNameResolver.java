@@ -3,7 +3,7 @@ package dev.pharos.discovery.grpc;
 import dev.pharos.client.concurrent.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.grpc;
 
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.util.Comparator;
 import java.util.List;

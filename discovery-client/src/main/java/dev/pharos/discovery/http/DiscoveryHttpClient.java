@@ -3,7 +3,7 @@ package dev.pharos.discovery.http;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.error.CompletionCause;
 import java.io.IOException;
 import java.net.Authenticator;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.http;
 
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.pharos.discovery.loadbalancer;
 
 import dev.pharos.discovery.metrics.DiscoveryMeter;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.pharos.discovery.registration;
 
-import dev.pharos.discovery.model.DiscoveryJsonCodec;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 
 /**

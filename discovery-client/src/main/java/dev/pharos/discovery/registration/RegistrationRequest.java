@@ -1,9 +1,9 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.discovery.health.HealthCheck;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.registration.RegistrationOptions.IdConflictPolicy;
 import dev.pharos.discovery.registration.RegistrationOptions.MissingPortPolicy;
 import java.time.Duration;

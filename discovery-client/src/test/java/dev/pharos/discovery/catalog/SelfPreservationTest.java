@@ -3,9 +3,9 @@ package dev.pharos.discovery.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.TestInstances;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

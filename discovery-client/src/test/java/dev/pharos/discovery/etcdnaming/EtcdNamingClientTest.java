@@ -7,7 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;

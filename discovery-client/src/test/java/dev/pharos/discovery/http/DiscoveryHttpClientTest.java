@@ -9,7 +9,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.LoadGenerator;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
-import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.model.InstanceFilters;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.pharos.discovery.TestInstances;
 import dev.pharos.discovery.model.InstanceFilters;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,13 @@
 package dev.pharos.discovery.model;
 
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.MalformedValueException;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

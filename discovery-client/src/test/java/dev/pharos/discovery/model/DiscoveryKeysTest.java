@@ -1,10 +1,12 @@
 package dev.pharos.discovery.model;
 
+import dev.pharos.wire.registry.DiscoveryKeys;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.discovery.model.DiscoveryKeys.KeyType;
-import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.value.Bytes;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
 import dev.pharos.discovery.faults.JavaProcess;
 import dev.pharos.discovery.http.DiscoveryHttpClient;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.server.embedded.LocalCluster;
 import java.io.IOException;

@@ -1,4 +1,6 @@
 package dev.pharos.haproxy.command;
+import picocli.CommandLine.Mixin;
+import dev.pharos.client.program.ConnectionMixin;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
@@ -7,21 +9,15 @@ import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.SyncPipeline;
 import dev.pharos.haproxy.sync.SyncTarget;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** The options of all commands. */
 final class CommonOptions {
     private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
 
-    private final List<OptionSpec> connection = new ArrayList<>();
+    @Mixin
+final ConnectionMixin connection = new ConnectionMixin(ConnectionFlags.ALL);
 
     @ArgGroup(validate = false, heading = "%nThe registry:%n")
     RegistryOptions registry = new RegistryOptions();
@@ -39,26 +35,9 @@ final class CommonOptions {
             description = "for so long a command that looks once waits for the registry (${DEFAULT-VALUE})")
     Duration timeout = Duration.ofSeconds(30);
 
-    @Spec(Spec.Target.MIXEE)
-    void addConnectionFlags(CommandSpec command) {
-        for (ConnectionFlags.Definition flag : ConnectionFlags.ALL) {
-            connection.add(OptionSpec.builder("--" + flag.name())
-                    .type(flag.label().isEmpty() ? Boolean.class : String.class)
-                    .paramLabel(flag.label())
-                    .description(flag.description())
-                    .build());
-        }
-        connection.forEach(command::addOption);
-    }
-
     Client connect() {
-        Map<String, String> given = new HashMap<>();
-        connection.stream()
-                .filter(option -> option.getValue() != null)
-                .forEach(option ->
-                        given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
-        ClientBuilder builder = ConnectionFlags.of(given, System.getenv()).builder();
-        return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
+ClientBuilder builder = connection.values().builder();
+return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
     }
 
     TemplateRenderer renderer() {

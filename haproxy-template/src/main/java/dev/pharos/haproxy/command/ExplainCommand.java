@@ -1,9 +1,9 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.discovery.model.DiscoveryKeys;
-import dev.pharos.discovery.model.DiscoveryKeys.KeyType;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;

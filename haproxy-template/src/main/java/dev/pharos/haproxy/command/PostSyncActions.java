@@ -1,4 +1,5 @@
 package dev.pharos.haproxy.command;
+import dev.pharos.client.program.Systemd;
 
 import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.status.StatusReport;
@@ -22,7 +23,7 @@ final class PostSyncActions {
     private final Path file;
     private final Supplier<StatusReport> reports;
     private final Optional<HookRunner> hook;
-    private final SystemdNotifier systemd = new SystemdNotifier();
+    private boolean isReady;
     private long known;
     private boolean isSilent;
 
@@ -41,13 +42,9 @@ final class PostSyncActions {
             hook.ifPresent(HookRunner::signal);
             known = newest;
         }
-        try {
-            if (result == RoundResult.WELL) {
-                systemd.ready();
-            }
-        } catch (InterruptedException stopped) {
-            // The loop stops at its next wait.
-            Thread.currentThread().interrupt();
+        if (result == RoundResult.WELL && !isReady) {
+            isReady = true;
+            Systemd.notifyReady();
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.haproxy.registry.RegistryCacheFiles;
 import dev.pharos.haproxy.registry.RegistryClusterService;
 import dev.pharos.haproxy.registry.RegistrySourceOptions;

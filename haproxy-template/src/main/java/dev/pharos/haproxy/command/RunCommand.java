@@ -1,4 +1,5 @@
 package dev.pharos.haproxy.command;
+import dev.pharos.client.program.HttpService;
 
 import dev.pharos.client.Client;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
@@ -10,7 +11,7 @@ import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.LiveRegistrySource;
 import dev.pharos.haproxy.status.GenerationPublisher;
 import dev.pharos.haproxy.status.StatusReport;
-import dev.pharos.haproxy.status.StatusServer;
+import dev.pharos.haproxy.status.StatusPages;
 import dev.pharos.haproxy.sync.Debouncer;
 import dev.pharos.haproxy.sync.SyncLoop;
 import dev.pharos.haproxy.sync.SyncPipeline;
@@ -173,7 +174,7 @@ final class RunCommand implements Callable<Integer> {
                 publisher.ifPresent(present -> present.publish(reports.get()));
             };
             try {
-                serve(new SyncLoop(debouncer, synchronizer, pipeline.budget(), afterRound), reports);
+                serve(new SyncLoop(debouncer, synchronizer, pipeline.budget(), afterRound), new StatusPages(reports, syncStatus.metrics()));
             } finally {
                 publisher.ifPresent(GenerationPublisher::close);
             }
@@ -200,15 +201,15 @@ final class RunCommand implements Callable<Integer> {
     }
 
     /** Runs the loop until this thread is interrupted. */
-    private void serve(SyncLoop loop, Supplier<StatusReport> reports) throws IOException {
-        Optional<StatusServer> server =
-                status == null ? Optional.empty() : Optional.of(StatusServer.start(address(status), reports));
+    private void serve(SyncLoop loop, StatusPages pages) throws IOException {
+        Optional<HttpService> server =
+                status == null ? Optional.empty() : Optional.of(pages.serve(address(status)));
         try {
             loop.run();
         } catch (InterruptedException stopped) {
             LOG.log(System.Logger.Level.INFO, "stopped");
         } finally {
-            server.ifPresent(StatusServer::close);
+            server.ifPresent(HttpService::close);
         }
     }
 

@@ -1,4 +1,5 @@
 package dev.pharos.haproxy.files;
+import dev.pharos.wire.retry.DurableFiles;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,8 +10,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
@@ -111,9 +110,10 @@ public final class AtomicFileWriter {
             if (Files.exists(place)) {
                 keepOwnerAndMode(place, aside);
             }
-            Files.move(aside, place, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            sync(place.toAbsolutePath().resolveSibling("."));
-        } catch (FileSystemException refused) {
+            DurableFiles.rename(aside, place);
+        } catch (ClosedByInterruptException stopped) {
+            LOG.log(System.Logger.Level.DEBUG, "{0} is on disk a little later", place);
+} catch (FileSystemException refused) {
             if (!Files.exists(place)) {
                 throw refused;
             }
@@ -136,15 +136,6 @@ public final class AtomicFileWriter {
             target.setOwner(before.owner());
         }
         target.setPermissions(before.permissions());
-    }
-
-    /** A rename is durable only after an fsync of the folder. */
-    private static void sync(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        } catch (ClosedByInterruptException stopped) {
-            LOG.log(System.Logger.Level.DEBUG, "{0} is on disk a little later", folder);
-        }
     }
 
     private static void overwrite(Path file, String text) throws IOException {

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -6,7 +6,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.recipes.cache.PrefixCache;

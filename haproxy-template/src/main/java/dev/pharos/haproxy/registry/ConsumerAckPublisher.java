@@ -2,9 +2,9 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.Client;
 import dev.pharos.discovery.model.ConsumerAck;
-import dev.pharos.discovery.model.DiscoveryKeys;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.Session;

@@ -1,8 +1,8 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
 import java.util.Iterator;

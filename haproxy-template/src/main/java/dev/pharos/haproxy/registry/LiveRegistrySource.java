@@ -3,7 +3,7 @@ package dev.pharos.haproxy.registry;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.catalog.ServiceCatalog;
-import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.RetainedInstancesFile.RetainedInstances;
 import java.time.Duration;

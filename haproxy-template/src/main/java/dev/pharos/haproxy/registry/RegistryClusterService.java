@@ -2,10 +2,10 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.Endpoint.Scheme;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.util.Collection;
 import java.util.Collections;

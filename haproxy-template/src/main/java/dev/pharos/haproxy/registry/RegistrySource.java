@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.registry;
 
-import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;

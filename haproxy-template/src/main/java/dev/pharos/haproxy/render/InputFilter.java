@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.render;
 
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.HostResolver;
 import dev.pharos.haproxy.registry.PlainKey;

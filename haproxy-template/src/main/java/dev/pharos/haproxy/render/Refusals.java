@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.render;
 
-import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.haproxy.registry.SettingTypes;
 import java.util.HashMap;
 import java.util.Locale;

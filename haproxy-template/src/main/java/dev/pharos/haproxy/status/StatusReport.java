@@ -13,14 +13,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The status of the program at one moment, as JSON and as metrics. Immutable.
+ * The status of the program at one moment. Immutable.
  *
  * @param at the time of the report
  * @param registryAge how old the known state of the registry is at most
  * @param runsFor the time since the program was started, which may be shorter
  */
 public record StatusReport(Instant at, State state, Duration registryAge, Duration runsFor) {
-    private static final String PREFIX = "haproxy_template_";
+    
 
     /** If the registry is reachable, there is news from it at least every 30 seconds. */
     private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -29,7 +29,7 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
             "the registry does not answer; everything goes on as it was, and follows no changes until it does";
 
     /** Returns whether the complete state of the registry is active. */
-    private boolean isHealthy() {
+    boolean isHealthy() {
         return currentProblem().isEmpty()
                 && state.heldSettings().isEmpty()
                 && state.conflicts().isEmpty();
@@ -86,35 +86,6 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
                 .disableHtmlEscaping()
                 .create()
                 .toJson(text);
-    }
-
-    /** Returns the metrics in the text format of Prometheus. */
-    public String metrics() {
-        StringBuilder text = new StringBuilder();
-        text.append("# TYPE " + PREFIX + "events_total counter\n");
-        state.counts()
-                .forEach((event, count) -> text.append(PREFIX + "events_total{event=\"")
-                        .append(word(event))
-                        .append("\"} ")
-                        .append(count)
-                        .append('\n'));
-        gauge(text, "well", isHealthy() ? 1.0 : 0);
-        gauge(text, "registry_age_seconds", registryAge.toMillis() / 1000.0);
-        gauge(text, "held_settings", state.heldSettings().size());
-        gauge(text, "conflicts", state.conflicts().size());
-        gauge(text, "pinned", state.pinned().isPresent() ? 1.0 : 0);
-        state.last().ifPresent(last -> {
-            gauge(text, "generation", (double) last.generation());
-            gauge(text, "revision", (double) last.revision());
-            gauge(text, "generation_time_seconds", (double) last.at().getEpochSecond());
-            gauge(text, "change_seconds", last.took().toNanos() / 1e9);
-        });
-        return text.toString();
-    }
-
-    private static void gauge(StringBuilder text, String name, double value) {
-        String number = value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
-        text.append("# TYPE " + PREFIX + name + " gauge\n" + PREFIX + name + " " + number + "\n");
     }
 
     private static String word(Enum<?> event) {

@@ -1,4 +1,8 @@
 package dev.pharos.haproxy.sync;
+import java.util.Locale;
+import java.util.function.Function;
+import com.codahale.metrics.Counter;
+import dev.pharos.client.program.ProgramMetrics;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +17,8 @@ import java.util.TreeSet;
 
 /** The status of the synchronization: counters, the last change, and current problems. Thread-safe. */
 public final class SyncStatus {
-    private final Map<Event, Long> counts = new TreeMap<>();
+    private final ProgramMetrics metrics = new ProgramMetrics("haproxy_template_");
+private final Function<String, Counter> counters = metrics.counters("events_total", "Rounds, by what happened in them.", "event");
     private Optional<LastChange> last = Optional.empty();
     private Optional<Problem> trouble = Optional.empty();
     private Set<String> heldSettings = Set.of();
@@ -59,13 +64,22 @@ public final class SyncStatus {
     public synchronized State state() {
         Map<Event, Long> all = new TreeMap<>();
         for (Event event : Event.values()) {
-            all.put(event, counts.getOrDefault(event, 0L));
+            all.put(event, counter(event).getCount());
         }
         return new State(all, last, trouble, heldSettings, conflicts, pinned);
     }
 
-    synchronized void count(Event event) {
-        counts.merge(event, 1L, Long::sum);
+    /** Returns the metrics of the program, which have the counters of the events. */
+    public ProgramMetrics metrics() {
+        return metrics;
+    }
+
+    void count(Event event) {
+        counter(event).inc();
+    }
+
+    private Counter counter(Event event) {
+        return counters.apply(event.name().toLowerCase(Locale.ROOT));
     }
 
     synchronized void inForce(LastChange newest) {

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.sync;
 
-import dev.pharos.discovery.model.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.Generation;

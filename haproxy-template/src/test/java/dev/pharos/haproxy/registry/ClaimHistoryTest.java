@@ -3,7 +3,7 @@ package dev.pharos.haproxy.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
-import dev.pharos.discovery.model.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.server.embedded.LocalCluster;

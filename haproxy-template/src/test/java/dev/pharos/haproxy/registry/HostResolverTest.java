@@ -4,7 +4,7 @@ import static dev.pharos.haproxy.TestSnapshots.instance;
 import static dev.pharos.haproxy.TestSnapshots.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,7 @@ import static dev.pharos.haproxy.TestSnapshots.instance;
 import static dev.pharos.haproxy.TestSnapshots.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.discovery.model.InstanceStatus;
+import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.TestSnapshots;
 import java.time.Duration;

@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import dev.pharos.discovery.model.DiscoveryJsonCodec;
-import dev.pharos.discovery.model.MalformedValueException;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.HaproxyProgram;
 import dev.pharos.haproxy.config.Bind;

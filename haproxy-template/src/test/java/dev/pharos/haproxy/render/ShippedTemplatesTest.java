@@ -5,8 +5,8 @@ import static dev.pharos.haproxy.TestSnapshots.members;
 import static dev.pharos.haproxy.TestSnapshots.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.haproxy.HaproxyProgram;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.files.TextFile;

@@ -3,10 +3,10 @@ package dev.pharos.haproxy.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.InstanceOverride;
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;

@@ -1,12 +1,10 @@
 package dev.pharos.kvstore.datadir;
+import dev.pharos.wire.retry.DurableFiles;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,11 +16,8 @@ public final class DurableDirectories {
     /** Renames a directory. The change is durable when this method returns. */
     static void move(Path from, Path to) {
         try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-            try (FileChannel folder = FileChannel.open(from.resolveSibling("."), StandardOpenOption.READ)) {
-                folder.force(true);
-            }
-        } catch (IOException failed) {
+            DurableFiles.rename(from, to);
+} catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }

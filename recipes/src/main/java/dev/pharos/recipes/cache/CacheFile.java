@@ -1,22 +1,17 @@
 package dev.pharos.recipes.cache;
+import dev.pharos.wire.retry.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,18 +48,12 @@ final class CacheFile {
     }
 
     void save(SavedSnapshot saved) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            OutputStream raw = new BufferedOutputStream(Channels.newOutputStream(channel));
+        DurableFiles.replace(file, raw -> {
             CheckedOutputStream checked = new CheckedOutputStream(raw, new CRC32C());
             DataOutputStream out = new DataOutputStream(checked);
             write(saved, out);
             out.writeLong(checked.getChecksum().getValue());
-            out.flush();
-            channel.force(true);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        });
     }
 
     private static void write(SavedSnapshot saved, DataOutputStream out) throws IOException {

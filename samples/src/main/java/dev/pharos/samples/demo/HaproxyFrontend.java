@@ -1,7 +1,7 @@
 package dev.pharos.samples.demo;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.haproxy.runtime.control.ControlSocket;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
 import dev.pharos.samples.shop.ShopClient;

@@ -1,7 +1,7 @@
 package dev.pharos.samples.demo;
 
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.samples.demo.ChildProcessMain.Part;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pharos.samples.demo;
 
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

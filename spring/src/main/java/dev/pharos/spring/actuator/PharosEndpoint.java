@@ -2,7 +2,7 @@ package dev.pharos.spring.actuator;
 
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.spring.config.ConfigCache;

@@ -1,7 +1,7 @@
 package dev.pharos.spring.discovery;
 
-import dev.pharos.discovery.model.InstanceAttributes;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;

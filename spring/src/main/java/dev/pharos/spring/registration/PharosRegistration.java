@@ -1,6 +1,6 @@
 package dev.pharos.spring.registration;
 
-import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.net.URI;
 import java.util.Map;

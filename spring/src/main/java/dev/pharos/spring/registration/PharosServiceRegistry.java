@@ -1,7 +1,7 @@
 package dev.pharos.spring.registration;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.model.InstanceStatus;
+import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.util.List;

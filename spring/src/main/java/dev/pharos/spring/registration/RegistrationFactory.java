@@ -2,7 +2,7 @@ package dev.pharos.spring.registration;
 
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.HealthCheck;
-import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.net.InetAddress;
 import java.net.URI;

@@ -1,4 +1,5 @@
 package dev.pharos.wire.tls;
+import dev.pharos.wire.retry.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -161,9 +161,6 @@ public record CertificateAuthority(Identity identity) {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Files.move(
-                Files.write(Files.createTempFile(folder, "new", ".tmp"), content),
-                file,
-                StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(file, out -> out.write(content), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 }

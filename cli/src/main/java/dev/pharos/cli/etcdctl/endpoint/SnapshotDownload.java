@@ -1,4 +1,5 @@
 package dev.pharos.cli.etcdctl.endpoint;
+import dev.pharos.wire.retry.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitCode;
@@ -19,7 +20,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -62,9 +62,8 @@ final class SnapshotDownload {
                     .with("took", ByteTextDuration.format(Duration.ofNanos(System.nanoTime() - start)))
                     .with("etcd-version", saved.version())
                     .toString());
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            syncDirectory();
-            isDone = true;
+            DurableFiles.rename(part, file);
+isDone = true;
             log("saved", "path", file.toString());
             return saved;
         } catch (CallFailedException failure) {
@@ -128,14 +127,6 @@ final class SnapshotDownload {
     }
 
     /** Makes the rename durable. */
-    private void syncDirectory() throws IOException {
-        Path parent = file.toAbsolutePath().getParent();
-        if (parent != null) {
-            try (FileChannel directory = FileChannel.open(parent, StandardOpenOption.READ)) {
-                directory.force(true);
-            }
-        }
-    }
 
     private void deletePart() {
         try {

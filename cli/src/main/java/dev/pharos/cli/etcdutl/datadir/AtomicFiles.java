@@ -3,18 +3,15 @@ package dev.pharos.cli.etcdutl.datadir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Creates files and directories atomically: under a temporary name first, then renamed and synced. */
+/** The temporary names under which files and directories are created, before they are renamed. */
 final class AtomicFiles {
     /** The end of temporary names. Files with such names are deleted, so no other program may use it. */
     private static final String UNFINISHED = ".etcdutl-unfinished";
@@ -49,18 +46,6 @@ final class AtomicFiles {
             return List.of();
         }
         return names;
-    }
-
-    /** Renames a file or directory and syncs the parent directory. An existing file is replaced. */
-    static void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        sync(to.resolveSibling("."));
-    }
-
-    static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     /** Deletes a file or directory with its content, if it exists. */

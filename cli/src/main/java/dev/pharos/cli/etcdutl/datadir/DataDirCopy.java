@@ -1,4 +1,5 @@
 package dev.pharos.cli.etcdutl.datadir;
+import dev.pharos.wire.retry.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitException;
@@ -159,11 +160,11 @@ public final class DataDirCopy {
         if (!sizes().equals(sizes)) {
             throw new SourceChangedException();
         }
-        AtomicFiles.sync(member);
+        DurableFiles.syncFolder(member);
         if (to.walDir().isPresent()) {
-            AtomicFiles.rename(to.unfinishedWal(), to.walDir().get());
+            DurableFiles.rename(to.unfinishedWal(), to.walDir().get());
         }
-        AtomicFiles.rename(member, to.member());
+        DurableFiles.rename(member, to.member());
     }
 
     /** A member never overwrites a file, except for the zeros at the end of its log. So the sizes show every change. */
@@ -194,7 +195,7 @@ public final class DataDirCopy {
             for (String name : AtomicFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
             }
-            AtomicFiles.sync(target);
+            DurableFiles.syncFolder(target);
         } else if (Files.isRegularFile(source) && !source.endsWith(LOCK)) {
             copyFile(source, target);
         }

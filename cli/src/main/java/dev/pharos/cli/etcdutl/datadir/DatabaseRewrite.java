@@ -1,4 +1,5 @@
 package dev.pharos.cli.etcdutl.datadir;
+import dev.pharos.wire.retry.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
@@ -28,7 +29,7 @@ final class DatabaseRewrite {
             long size = DatabaseFileReader.read(
                     database,
                     db -> write(new RowProgress(db, progress).watch(content.apply(db)), unfinished, progress));
-            AtomicFiles.rename(unfinished, database);
+            DurableFiles.rename(unfinished, database);
             done = true;
             return size;
         } finally {

@@ -1,4 +1,5 @@
 package dev.pharos.cli.etcdutl.datadir;
+import dev.pharos.wire.retry.DurableFiles;
 
 import dev.pharos.cli.etcdutl.console.FileErrorText;
 import dev.pharos.cli.etcdutl.console.ToolContext;
@@ -120,8 +121,8 @@ public final class SnapshotRestore {
             return cluster;
         });
         RestoredLog.write(cluster, unfinishedWal(), snapshots);
-        AtomicFiles.sync(snapshots);
-        AtomicFiles.sync(unfinishedMember());
+        DurableFiles.syncFolder(snapshots);
+        DurableFiles.syncFolder(unfinishedMember());
     }
 
     private void writeDatabase(BoltDatabase db, RestoredCluster cluster, Path file) {
@@ -162,18 +163,18 @@ public final class SnapshotRestore {
     /** Renames the member directory last: without it, the target counts as empty. */
     private void renameToTarget() throws IOException {
         if (options.walDir().isPresent()) {
-            AtomicFiles.rename(unfinishedWal(), options.walDir().get());
+            DurableFiles.rename(unfinishedWal(), options.walDir().get());
         }
         boolean done = false;
         try {
-            AtomicFiles.rename(unfinishedMember(), member());
+            DurableFiles.rename(unfinishedMember(), member());
             done = true;
         } finally {
             if (!done && options.walDir().isPresent()) {
                 AtomicFiles.delete(options.walDir().get());
             }
         }
-        AtomicFiles.sync(options.dataDir().toAbsolutePath().resolveSibling("."));
+        DurableFiles.syncFolder(options.dataDir().toAbsolutePath().resolveSibling("."));
     }
 
     private Path member() {

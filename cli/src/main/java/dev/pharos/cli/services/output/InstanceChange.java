@@ -2,7 +2,7 @@ package dev.pharos.cli.services.output;
 
 import com.google.gson.JsonObject;
 import dev.pharos.discovery.catalog.CatalogUpdate;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.util.ArrayList;
 import java.util.List;

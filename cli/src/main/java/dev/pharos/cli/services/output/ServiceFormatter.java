@@ -3,7 +3,7 @@ package dev.pharos.cli.services.output;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.services.registry.FollowerSummary;
 import dev.pharos.cli.services.registry.ServiceRecord;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.util.Collection;
 import java.util.stream.Collectors;
 

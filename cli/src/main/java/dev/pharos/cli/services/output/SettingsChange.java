@@ -2,7 +2,7 @@ package dev.pharos.cli.services.output;
 
 import com.google.gson.JsonObject;
 import dev.pharos.discovery.catalog.CatalogUpdate;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import java.util.List;
 import java.util.TreeSet;

@@ -12,7 +12,7 @@ import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
-import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.pharos.cli.services.output.InstanceFormatter;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.access.DiscoveryException;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;

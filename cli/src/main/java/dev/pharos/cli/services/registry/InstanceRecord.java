@@ -1,10 +1,10 @@
 package dev.pharos.cli.services.registry;
 
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.discovery.model.DiscoveryJsonCodec;
-import dev.pharos.discovery.model.InstanceOverride;
-import dev.pharos.discovery.model.MalformedValueException;
-import dev.pharos.discovery.model.ServiceInstance;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.MalformedValueException;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -1,8 +1,8 @@
 package dev.pharos.cli.services.registry;
 
-import dev.pharos.discovery.model.InstanceStatus;
-import dev.pharos.discovery.model.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,4 +1,8 @@
 package dev.pharos.cli.v2.client;
+import java.security.cert.PKIXReason;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathBuilderException;
 
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.GoStrings;
@@ -48,7 +52,7 @@ public final class V2Client implements AutoCloseable {
      */
     public V2Client(V2ClientOptions options) {
         this.options = options;
-        boolean hasTlsFiles = options.tls().caCertificates().isPresent()
+        boolean hasTlsFiles = options.tls().authorities().isPresent()
                 || options.tls().certificate().isPresent();
         this.endpoints = parse(options.endpoints(), hasTlsFiles ? "https://" : "http://");
         this.authorization = options.credentials().isEmpty()
@@ -57,7 +61,7 @@ public final class V2Client implements AutoCloseable {
         this.requiresTls =
                 !authorization.isEmpty() && (hasTlsFiles || endpoints.stream().allMatch(V2Connection::isSecure));
         if (hasTlsFiles) {
-            tls = V2Tls.socketFactory(options.tls());
+            tls = options.tls().loadForSockets();
         }
     }
 
@@ -279,7 +283,7 @@ public final class V2Client implements AutoCloseable {
         }
         if (V2Connection.isSecure(endpoint)) {
             if (tls == null) {
-                tls = V2Tls.socketFactory(options.tls());
+                tls = options.tls().loadForSockets();
             }
             // Names from SRV records end with a dot, and those in certificates don't.
             String host = V2Connection.host(endpoint).replaceFirst("\\.$", "");
@@ -305,7 +309,7 @@ public final class V2Client implements AutoCloseable {
     }
 
     private static String describe(Exception failure) {
-        if (failure instanceof SSLException && V2Tls.isUnknownAuthority(failure)) {
+        if (failure instanceof SSLException && isUnknownAuthority(failure)) {
             return V2CallException.UNKNOWN_AUTHORITY;
         }
         return ByteText.ofUnicode(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
@@ -346,4 +350,19 @@ public final class V2Client implements AutoCloseable {
             return "dial tcp " + host + ":" + port + ": " + reason;
         }
     }
+
+    /** Whether a handshake failed because no trusted CA has signed the certificate of the server. */
+    private static boolean isUnknownAuthority(Exception failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathValidatorException invalid) {
+                return invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                        || invalid.getReason() == BasicReason.INVALID_SIGNATURE;
+            }
+            if (cause instanceof CertPathBuilderException) {
+                return true;
+            }
+        }
+        return false;
+    }
+
 }

@@ -1,4 +1,6 @@
 package dev.pharos.server.console.page;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.Event;
@@ -133,8 +135,8 @@ final class OverviewPage {
         request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
                 .filter(change -> change.kind() == Event.Kind.DELETE
                         && request.isRecent(change.revision(), VANISHED_SERVICE_WARNING))
-                .flatMap(change -> registry.parseInstanceKey(change.key()).stream())
-                .map(RegistryReader.InstanceName::service)
+                .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).stream())
+                .map(ParsedKey::service)
                 .distinct()
                 .filter(service -> !registry.hasInstances(service) && !request.isFull())
                 .limit(MAX_SERVICE_PROBLEMS)

@@ -1,8 +1,8 @@
 package dev.pharos.server.console.page;
+import dev.pharos.wire.registry.ServiceInstance;
 
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.server.console.page.RegistryReader.Instance;
-import dev.pharos.server.console.page.RegistryReader.Registered;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,7 +50,7 @@ final class PrometheusTargets {
         return json.append(']').toString();
     }
 
-    private static Optional<JsonObjectBuilder> target(Instance instance, Registered own, String wantedPort) {
+    private static Optional<JsonObjectBuilder> target(Instance instance, ServiceInstance own, String wantedPort) {
         Stream<String> portNames = wantedPort.isEmpty()
                 ? Stream.concat(Stream.of("metrics", "http"), own.ports().keySet().stream())
                 : Stream.of(wantedPort);
@@ -65,16 +65,16 @@ final class PrometheusTargets {
                         .with("labels", labels(instance, own).with(LABEL + "port_name", port)));
     }
 
-    private static JsonObjectBuilder labels(Instance instance, Registered own) {
+    private static JsonObjectBuilder labels(Instance instance, ServiceInstance own) {
         JsonObjectBuilder labels = new JsonObjectBuilder()
                 .with(LABEL + "service", instance.service())
                 .with(LABEL + "instance", instance.id())
                 .with(LABEL + "status", instance.status())
                 .with(LABEL + "weight", Integer.toString(instance.weight()))
-                .with(LABEL + "zone", own.zone())
-                .with(LABEL + "version", own.version())
-                .with(LABEL + "tags", own.tags().isEmpty() ? "" : "," + String.join(",", own.tags()) + ",");
-        own.metadata()
+                .with(LABEL + "zone", own.attributes().zone())
+                .with(LABEL + "version", own.attributes().version())
+                .with(LABEL + "tags", own.attributes().tags().isEmpty() ? "" : "," + String.join(",", own.attributes().tags()) + ",");
+        own.attributes().metadata()
                 .forEach((name, value) -> labels.with(
                         LABEL + "metadata_" + INVALID_IN_LABEL.matcher(name).replaceAll("_"), value));
         return labels;

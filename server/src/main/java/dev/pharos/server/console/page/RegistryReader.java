@@ -1,55 +1,29 @@
 package dev.pharos.server.console.page;
+import java.util.function.Supplier;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.MalformedValueException;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.DiscoveryKeys;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the registered instances, in the layout and the format of the discovery client. */
 final class RegistryReader {
-    private static final String INSTANCES = "instances";
-    private static final String OVERRIDES = "overrides";
-    private static final Set<String> AVAILABLE = Set.of("up", "warming", "degraded");
-    private static final Set<String> UNAVAILABLE = Set.of("failing", "draining", "maintenance");
-    private static final int DEFAULT_WEIGHT = 100;
-    private static final int MAX_WEIGHT = 1_000_000;
-    private static final int MAX_PORT = 65_535;
     private static final int MAX_JSON_BYTES = 256 * 1024;
 
-    private final KeyReader keys;
-    private final String folder;
-
-    /** What an operator has set for an instance. */
-    record InstanceOverride(Optional<String> status, Optional<Integer> weight, String reason) {}
-
-    /** What an instance says about itself. */
-    record Registered(
-            String host,
-            Map<String, Integer> ports,
-            String status,
-            int weight,
-            String zone,
-            String version,
-            List<String> tags,
-            Map<String, String> metadata) {
-        Registered {
-            if (host.isBlank() || ports.values().stream().anyMatch(port -> port < 1 || port > MAX_PORT)) {
-                throw new IllegalArgumentException("no address");
-            }
-        }
-    }
+private final KeyReader keys;
+    private final DiscoveryKeys layout;
 
     /**
      * An instance of a service.
@@ -61,30 +35,25 @@ final class RegistryReader {
             String service,
             String id,
             EncodedKeyValue pair,
-            Optional<Registered> registered,
+            Optional<ServiceInstance> registered,
             Optional<EncodedKeyValue> overridePair,
             Optional<InstanceOverride> override) {
+        private Optional<ServiceInstance> effective() {
+            return registered.map(own -> override.map(given -> given.applyTo(own)).orElse(own));
+        }
+
         String status() {
-            return registered
-                    .map(own -> override.flatMap(InstanceOverride::status).orElse(own.status()))
-                    .orElse("malformed");
+            return effective().map(instance -> instance.status().text()).orElse("malformed");
         }
 
         int weight() {
-            return registered
-                    .map(own -> override.flatMap(InstanceOverride::weight).orElse(own.weight()))
-                    .orElse(0);
+            return effective().map(ServiceInstance::weight).orElse(0);
         }
 
         boolean takesCalls() {
-            return AVAILABLE.contains(status())
-                    && weight() > 0
-                    && registered.filter(own -> !own.ports().isEmpty()).isPresent();
+            return effective().filter(ServiceInstance::isAvailable).isPresent();
         }
     }
-
-    /** The service and the instance that a key belongs to. */
-    record InstanceName(String service, String id) {}
 
     RegistryReader(PageRequest request) {
         this(request.keys(), folderOf(request));
@@ -92,7 +61,7 @@ final class RegistryReader {
 
     RegistryReader(KeyReader keys, String folder) {
         this.keys = keys;
-        this.folder = folder;
+        this.layout = requested(() -> new DiscoveryKeys(folder));
     }
 
     /** Returns the first part of the registry's keys. */
@@ -100,27 +69,35 @@ final class RegistryReader {
         return request.text("folder").isEmpty() ? "discovery" : request.text("folder");
     }
 
-    /** Returns the keys of a service, or of all services if the name is empty. */
-    KeyRange rangeOf(String service) {
-        return KeyRange.prefix(Bytes.fromUtf8(folder + "/" + (service.isEmpty() ? "" : service + "/")));
+    /** Names come from the request, so an invalid one is the caller's fault. */
+    private static <T> T requested(Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException invalid) {
+            throw new PageException(400, String.valueOf(invalid.getMessage()));
+        }
     }
 
-    Bytes instanceKey(InstanceName name) {
-        return Bytes.fromUtf8(String.join("/", folder, name.service(), INSTANCES, name.id()));
+    /** Returns the keys of a service, or of all services if the name is empty. */
+    KeyRange rangeOf(String service) {
+        return KeyRange.prefix(Bytes.fromUtf8(service.isEmpty() ? layout.rootPrefix() : requested(() -> layout.servicePrefix(service))));
+    }
+
+    KeyRange rangeOf(String service, KeyType type) {
+        return KeyRange.prefix(Bytes.fromUtf8(layout.typePrefix(service, type)));
+    }
+
+    /** Returns the key of this type for the same instance. */
+    Bytes key(ParsedKey name, KeyType type) {
+        return Bytes.fromUtf8(layout.key(name.service(), type, name.id()));
     }
 
     boolean hasInstances(String service) {
-        return keys.count(KeyRange.prefix(instanceKey(new InstanceName(service, ""))))
-                        .orElse(1)
-                > 0;
-    }
-
-    Bytes overrideKey(String service, String id) {
-        return Bytes.fromUtf8(String.join("/", folder, service, OVERRIDES, id));
+        return keys.count(rangeOf(service, KeyType.INSTANCE)).orElse(1) > 0;
     }
 
     Bytes settingsKey(String service) {
-        return Bytes.fromUtf8(String.join("/", folder, service, "settings"));
+        return Bytes.fromUtf8(layout.settingsKey(service));
     }
 
     /**
@@ -131,74 +108,41 @@ final class RegistryReader {
         keys.scan(
                 rangeOf(service),
                 pair -> !keys.isOutOfTime()
-                        && parseInstanceKey(pair.key())
+                        && parse(pair.key(), KeyType.INSTANCE)
                                 .map(name -> toInstance(name, pair))
                                 .map(visitor::test)
                                 .orElse(true));
     }
 
-    Optional<InstanceName> parseInstanceKey(Bytes key) {
-        return parse(key, INSTANCES);
+    Optional<ParsedKey> parse(Bytes key, KeyType type) {
+        return layout.parse(key).filter(name -> name.keyType() == type);
     }
 
-    Optional<InstanceName> parseOverrideKey(Bytes key) {
-        return parse(key, OVERRIDES);
-    }
-
-    private Optional<InstanceName> parse(Bytes key, String type) {
-        String[] parts = key.toUtf8().substring(folder.length() + 1).split("/", -1);
-        return parts.length == 3 && parts[1].equals(type)
-                ? Optional.of(new InstanceName(parts[0], parts[2]))
-                : Optional.empty();
-    }
-
-    private Instance toInstance(InstanceName name, EncodedKeyValue pair) {
-        Optional<EncodedKeyValue> override = keys.get(overrideKey(name.service(), name.id()));
-        Optional<Registered> registered = decodeInstance(pair.value())
-                .filter(own -> !name.service().isEmpty() && !name.id().isEmpty());
-        return new Instance(
-                name.service(),
-                name.id(),
-                pair,
-                registered,
-                override,
-                override.flatMap(RegistryReader::decodeOverride));
+    private Instance toInstance(ParsedKey name, EncodedKeyValue pair) {
+        Optional<EncodedKeyValue> override = keys.get(key(name, KeyType.OVERRIDE));
+        return new Instance(name.service(), name.id(), pair, decodeInstance(name, pair), override, override.flatMap(RegistryReader::decodeOverride));
     }
 
     static Optional<InstanceOverride> decodeOverride(EncodedKeyValue pair) {
-        return decode(pair.value(), json -> new InstanceOverride(status(json), weight(json), string(json, "reason")));
+        return unlessMalformed(() -> DiscoveryJsonCodec.decodeOverride(pair.value()));
     }
 
-    static Optional<Registered> decodeInstance(Bytes value) {
-        return decode(
-                value,
-                json -> new Registered(
-                        hostOf(json),
-                        entries(json.getAsJsonObject("ports"), JsonElement::getAsInt),
-                        status(json).orElse("up"),
-                        weight(json).orElse(DEFAULT_WEIGHT),
-                        string(json, "zone"),
-                        string(json, "version"),
-                        json.has("tags")
-                                ? json.getAsJsonArray("tags").asList().stream()
-                                        .map(JsonElement::getAsString)
-                                        .toList()
-                                : List.of(),
-                        entries(json.getAsJsonObject("metadata"), JsonElement::getAsString)));
-    }
-
-    private static String hostOf(JsonObject json) {
-        if (json.has("since")) {
-            // Clients ignore an instance whose time they can't read.
-            Instant unused = Instant.parse(string(json, "since"));
-        }
-        return json.get("host").getAsString();
+    static Optional<ServiceInstance> decodeInstance(ParsedKey name, EncodedKeyValue pair) {
+        return unlessMalformed(() -> DiscoveryJsonCodec.decodeInstance(name.service(), name.id(), pair.value()));
     }
 
     Map<String, String> settingsOf(String service) {
         return keys.get(settingsKey(service))
-                .flatMap(pair -> decode(pair.value(), json -> entries(json, JsonElement::getAsString)))
+                .flatMap(pair -> unlessMalformed(() -> DiscoveryJsonCodec.decodeSettings(pair.value()).values()))
                 .orElse(Map.of());
+    }
+
+    private static <T> Optional<T> unlessMalformed(Supplier<T> decoder) {
+        try {
+            return Optional.of(decoder.get());
+        } catch (MalformedValueException malformed) {
+            return Optional.empty();
+        }
     }
 
     /** Decodes a JSON object; empty if it is malformed in any way. Anyone may have written it. */
@@ -213,33 +157,8 @@ final class RegistryReader {
         }
     }
 
-    private static Optional<String> status(JsonObject json) {
-        Optional<String> status = Optional.ofNullable(json.get("status"))
-                .map(text -> text.getAsString().toLowerCase(Locale.ROOT));
-        if (status.isPresent() && !AVAILABLE.contains(status.get()) && !UNAVAILABLE.contains(status.get())) {
-            throw new IllegalArgumentException("unknown status");
-        }
-        return status;
-    }
-
-    private static Optional<Integer> weight(JsonObject json) {
-        Optional<Integer> weight = Optional.ofNullable(json.get("weight")).map(JsonElement::getAsInt);
-        if (weight.orElse(0) < 0 || weight.orElse(0) > MAX_WEIGHT) {
-            throw new IllegalArgumentException("invalid weight");
-        }
-        return weight;
-    }
-
     static String string(JsonObject json, String name) {
         return json.has(name) ? json.get(name).getAsString() : "";
-    }
-
-    static <T> Map<String, T> entries(@Nullable JsonObject object, Function<JsonElement, T> decoder) {
-        Map<String, T> entries = new LinkedHashMap<>();
-        if (object != null) {
-            object.entrySet().forEach(entry -> entries.put(entry.getKey(), decoder.apply(entry.getValue())));
-        }
-        return entries;
     }
 
     /** Returns {@code host:port}, with brackets around an IPv6 address. */

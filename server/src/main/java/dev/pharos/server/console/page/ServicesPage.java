@@ -1,15 +1,16 @@
 package dev.pharos.server.console.page;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.server.console.cluster.DeletionLog.Cause;
 import dev.pharos.server.console.cluster.DeletionLog.Deletion;
 import dev.pharos.server.console.page.RegistryReader.Instance;
-import dev.pharos.server.console.page.RegistryReader.InstanceName;
-import dev.pharos.server.console.page.RegistryReader.InstanceOverride;
-import dev.pharos.server.console.page.RegistryReader.Registered;
 import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,8 +55,8 @@ final class ServicesPage {
             available += instance.takesCalls() ? 1 : 0;
             statuses.merge(instance.status(), 1, Integer::sum);
             instance.registered().ifPresent(own -> {
-                addLabel(zones, own.zone(), request);
-                addLabel(versions, own.version(), request);
+                addLabel(zones, own.attributes().zone(), request);
+                addLabel(versions, own.attributes().version(), request);
             });
         }
 
@@ -150,16 +151,16 @@ final class ServicesPage {
                 "status=" + instance.status(),
                 "weight=" + instance.weight()));
         instance.registered().ifPresent(own -> {
-            labels.addAll(List.of("host=" + own.host(), "zone=" + own.zone(), "version=" + own.version()));
-            own.tags().forEach(tag -> labels.add("tag=" + tag));
-            own.metadata().forEach((name, value) -> labels.add(name + "=" + value));
+            labels.addAll(List.of("host=" + own.host(), "zone=" + own.attributes().zone(), "version=" + own.attributes().version()));
+            own.attributes().tags().forEach(tag -> labels.add("tag=" + tag));
+            own.attributes().metadata().forEach((name, value) -> labels.add(name + "=" + value));
         });
         labels.replaceAll(label -> label.toLowerCase(Locale.ROOT));
         return labels;
     }
 
     private JsonObjectBuilder describe(Instance instance) {
-        JsonObjectBuilder json = describe(new InstanceName(instance.service(), instance.id()), instance.overridePair())
+        JsonObjectBuilder json = describe(new ParsedKey(instance.service(), KeyType.INSTANCE, instance.id()), instance.overridePair())
                 .with("key", request.show(instance.pair().key()))
                 .with("status", instance.status())
                 .with("weight", instance.weight())
@@ -168,17 +169,17 @@ final class ServicesPage {
         instance.registered()
                 .ifPresent(own -> json.with("host", own.host())
                         .with("ports", own.ports())
-                        .with("ownStatus", own.status())
-                        .with("zone", own.zone())
-                        .with("version", own.version())
-                        .with("tags", own.tags())
-                        .with("metadata", own.metadata()));
+                        .with("ownStatus", own.status().text())
+                        .with("zone", own.attributes().zone())
+                        .with("version", own.attributes().version())
+                        .with("tags", own.attributes().tags())
+                        .with("metadata", own.attributes().metadata()));
         request.counted(json.toString());
         return json;
     }
 
-    private JsonObjectBuilder describe(InstanceName name, Optional<EncodedKeyValue> override) {
-        Bytes overrideKey = registry.overrideKey(name.service(), name.id());
+    private JsonObjectBuilder describe(ParsedKey name, Optional<EncodedKeyValue> override) {
+        Bytes overrideKey = registry.key(name, KeyType.OVERRIDE);
         return new JsonObjectBuilder()
                 .with("id", name.id())
                 .with("overrideKey", request.show(overrideKey))
@@ -190,7 +191,7 @@ final class ServicesPage {
     private JsonObjectBuilder describeOverride(EncodedKeyValue pair) {
         Optional<InstanceOverride> override = RegistryReader.decodeOverride(pair);
         JsonObjectBuilder json = new JsonObjectBuilder()
-                .with("status", override.flatMap(InstanceOverride::status))
+                .with("status", override.flatMap(InstanceOverride::status).map(InstanceStatus::text))
                 .with("weight", override.flatMap(InstanceOverride::weight))
                 .with(
                         "reason",
@@ -206,10 +207,10 @@ final class ServicesPage {
     /** An override stays while its instance is gone, and would surprise whoever starts the instance again. */
     private List<JsonObjectBuilder> overridesWithoutInstance() {
         List<JsonObjectBuilder> overrides = new ArrayList<>();
-        request.keys().scan(KeyRange.prefix(registry.overrideKey(service, "")), pair -> {
-            registry.parseOverrideKey(pair.key())
+        request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
+            registry.parse(pair.key(), KeyType.OVERRIDE)
                     .filter(name ->
-                            request.keys().get(registry.instanceKey(name)).isEmpty())
+                            request.keys().get(registry.key(name, KeyType.INSTANCE)).isEmpty())
                     .ifPresent(name -> overrides.add(describe(name, Optional.of(pair))));
             return overrides.size() < MAX_INSTANCES
                     && !request.isFull()
@@ -222,12 +223,12 @@ final class ServicesPage {
         return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
                 .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
                 .takeWhile(change -> !request.isFull())
-                .flatMap(change -> registry.parseInstanceKey(change.key()).map(name -> describe(change, name)).stream())
+                .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).map(name -> describe(change, name)).stream())
                 .limit(MAX_EVENTS)
                 .toList();
     }
 
-    private JsonObjectBuilder describe(Event change, InstanceName name) {
+    private JsonObjectBuilder describe(Event change, ParsedKey name) {
         Optional<Deletion> deletion = change.isCreate()
                 ? Optional.empty()
                 : request.sources().deletions().find(change.revision());
@@ -238,17 +239,17 @@ final class ServicesPage {
                 .with("time", request.timeOf(change.revision()))
                 .with(
                         "cause",
-                        change.isCreate() ? "registered" : causeOfDeparture(change, deletion.map(Deletion::cause)))
+                        change.isCreate() ? "registered" : causeOfDeparture(change, name, deletion.map(Deletion::cause)))
                 .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
     }
 
     /** An instance that shuts down says {@code draining} before it deletes its key. */
-    private String causeOfDeparture(Event change, Optional<Cause> cause) {
+    private String causeOfDeparture(Event change, ParsedKey name, Optional<Cause> cause) {
         boolean wasDraining = request.keys()
                 .before(change)
-                .flatMap(pair -> RegistryReader.decodeInstance(pair.value()))
-                .map(Registered::status)
-                .equals(Optional.of("draining"));
+                .flatMap(pair -> RegistryReader.decodeInstance(name, pair))
+                .map(ServiceInstance::status)
+                .equals(Optional.of(InstanceStatus.DRAINING));
         if (cause.isEmpty()) {
             return wasDraining ? "left" : "unknown";
         }

@@ -1,7 +1,7 @@
 package dev.pharos.benchmarks.haproxy;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.model.ServiceSettings;
+import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.io.IOException;

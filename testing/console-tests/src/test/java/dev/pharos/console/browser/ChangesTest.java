@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.model.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.haproxy.HaproxyTemplateMain;
 import dev.pharos.recipes.lock.DistributedLock;

@@ -1,4 +1,4 @@
-package dev.pharos.discovery.model;
+package dev.pharos.wire.registry;
 
 /** Thrown if a value in the registry can't be parsed. */
 public final class MalformedValueException extends RuntimeException {

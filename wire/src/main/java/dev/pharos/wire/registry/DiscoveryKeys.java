@@ -1,4 +1,6 @@
-package dev.pharos.discovery.model;
+package dev.pharos.wire.registry;
+
+import dev.pharos.discovery.model.ConsumerAck;
 
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.pharos.discovery.model;
+package dev.pharos.wire.registry;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;

@@ -1,0 +1,71 @@
+package dev.pharos.haproxy.status;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.net.InetAddress;
+import dev.pharos.haproxy.sync.SyncStatus;
+import java.time.Instant;
+import dev.pharos.client.program.HttpService;
+import java.util.List;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import static org.assertj.core.api.Assertions.assertThat;
+
+final class StatusPagesTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"Host: evil.example", "Host: localhost\r\nOrigin: http://evil.example"})
+    void a_web_page_gets_no_status(String headers) throws IOException {
+        try (HttpService server = serve()) {
+            assertThat(get(server, "/status", headers)).startsWith("HTTP/1.1 403");
+        }
+    }
+
+    @Test
+    void metrics_have_help_and_no_value_before_there_is_one() throws IOException {
+        try (HttpService server = serve()) {
+            assertThat(get(server, "/metrics", "Host: localhost").lines())
+                    .contains("# HELP haproxy_template_pinned 1 after a rollback.", "# TYPE haproxy_template_pinned gauge", "haproxy_template_pinned 0", "# TYPE haproxy_template_events_total counter", "haproxy_template_events_total{event=\"failed\"} 0", "haproxy_template_registry_age_seconds 1.5")
+                    .noneMatch(line -> line.startsWith("haproxy_template_generation"));
+        }
+    }
+
+    @Test
+    void idle_connections_are_limited_and_lock_nobody_out() throws IOException {
+        List<Socket> idle = new ArrayList<>();
+        try (HttpService server = serve()) {
+            for (int i = 0; i < 300; i++) {
+                idle.add(connect(server));
+            }
+            assertThat(get(server, "/status", "Host: localhost")).startsWith("HTTP/1.1 200");
+            assertThat(idle.get(0).getInputStream().read()).isEqualTo(-1);
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
+    }
+
+    private static HttpService serve() throws IOException {
+        SyncStatus status = new SyncStatus();
+        StatusReport report = new StatusReport(Instant.now(), status.state(), Duration.ofMillis(1500), Duration.ZERO);
+        return new StatusPages(() -> report, status.metrics()).serve(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    private static Socket connect(HttpService server) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
+        socket.setSoTimeout(20_000);
+        return socket;
+    }
+
+    private static String get(HttpService server, String path, String headers) throws IOException {
+        try (Socket socket = connect(server)) {
+            socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
