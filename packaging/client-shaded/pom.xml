@@ -135,7 +135,7 @@
                     <exclude>META-INF/services/reactor.*</exclude>
                     <!-- Versions for the check of the classpath, which is not needed here: shaded libraries can't
                          conflict with others. -->
-                    <exclude>dev/pharos/client/classpath/built-with.properties</exclude>
+                    <exclude>dev/pharos/client/internal/classpath/built-with.properties</exclude>
                   </excludes>
                 </filter>
                 <!-- gRPC uses only the message for the status. -->

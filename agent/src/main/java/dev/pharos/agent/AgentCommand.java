@@ -1,12 +1,12 @@
 package dev.pharos.agent;
-import dev.pharos.client.program.ConnectionMixin;
+import dev.pharos.client.internal.program.ConnectionMixin;
 
 import dev.pharos.agent.dns.DnsRecords;
 import dev.pharos.agent.listen.TcpGateway;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.dns.SrvRecord;
-import dev.pharos.wire.text.GoDuration;
+import dev.pharos.wire.internal.dns.SrvRecord;
+import dev.pharos.wire.internal.text.GoDuration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,5 @@
 package dev.pharos.agent;
-import dev.pharos.client.program.Systemd;
+import dev.pharos.client.internal.program.Systemd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

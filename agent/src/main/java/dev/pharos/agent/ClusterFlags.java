@@ -1,5 +1,5 @@
 package dev.pharos.agent;
-import dev.pharos.client.program.ConnectionMixin;
+import dev.pharos.client.internal.program.ConnectionMixin;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;

@@ -1,5 +1,5 @@
 package dev.pharos.agent;
-import dev.pharos.client.program.ProgramMetrics;
+import dev.pharos.client.internal.program.ProgramMetrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -12,7 +12,7 @@ import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.error.ErrorExplanation;
-import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;

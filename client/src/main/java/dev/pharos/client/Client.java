@@ -1,11 +1,11 @@
 package dev.pharos.client;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Kv;
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.lease.AsyncLeases;
 import dev.pharos.client.lease.LeaseRenewalService;
 import dev.pharos.client.lease.Leases;

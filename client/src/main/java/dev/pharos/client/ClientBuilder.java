@@ -1,17 +1,17 @@
 package dev.pharos.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
-import dev.pharos.wire.tls.PemFiles;
-import dev.pharos.client.channel.ConnectionOptions.Login;
+import dev.pharos.wire.internal.tls.PemFiles;
+import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.channel.ConnectionOptions;
-import dev.pharos.client.channel.ConnectionOptions.KeepAlive;
-import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.classpath.IncompatibleLibraryError;
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.CallbackThreadPool;
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.ConnectionOptions;
+import dev.pharos.client.internal.channel.ConnectionOptions.KeepAlive;
+import dev.pharos.client.internal.channel.ConnectionOptions.MessageLimits;
+import dev.pharos.client.internal.classpath.IncompatibleLibraryError;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.CallbackThreadPool;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.value.Bytes;

@@ -1,7 +1,7 @@
 package dev.pharos.client;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.Namespace;
 import java.time.Duration;
 
 /** The settings of a client that don't concern its connections. */

@@ -1,8 +1,8 @@
 package dev.pharos.client;
 
-import dev.pharos.wire.dns.SrvRecord;
-import dev.pharos.wire.dns.SrvResolver;
-import dev.pharos.wire.text.GoDuration;
+import dev.pharos.wire.internal.dns.SrvRecord;
+import dev.pharos.wire.internal.dns.SrvResolver;
+import dev.pharos.wire.internal.text.GoDuration;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

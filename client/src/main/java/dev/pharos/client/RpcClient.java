@@ -1,7 +1,7 @@
 package dev.pharos.client;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.kv.KvRpc;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.client.lease.LeaseRenewalService;
 import dev.pharos.client.lease.LeaseRpc;
 import dev.pharos.client.rpc.AuthRpc;
@@ -9,7 +9,7 @@ import dev.pharos.client.rpc.ClusterRpc;
 import dev.pharos.client.rpc.ElectionRpc;
 import dev.pharos.client.rpc.LockRpc;
 import dev.pharos.client.rpc.MaintenanceRpc;
-import dev.pharos.client.watch.stream.WatchQueue;
+import dev.pharos.client.internal.watch.WatchQueue;
 
 /**
  * The low-level client for etcd's gRPC API. Its methods take and return protobuf messages; it is meant for

@@ -1,5 +1,5 @@
 package dev.pharos.client;
-import dev.pharos.wire.tls.ClientTls;
+import dev.pharos.wire.internal.tls.ClientTls;
 
 import java.nio.file.Path;
 import java.util.Optional;

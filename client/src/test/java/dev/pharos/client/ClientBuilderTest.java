@@ -3,7 +3,6 @@ package dev.pharos.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.pharos.discovery;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryOptions.DrainAcks;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
-import dev.pharos.discovery.catalog.ConsumerAckWriter;
+import dev.pharos.discovery.internal.ConsumerAckWriter;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;

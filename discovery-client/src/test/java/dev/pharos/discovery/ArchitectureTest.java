@@ -7,17 +7,16 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.discovery")
             .allow("metrics")
-            .allow("access")
-            .allow("model")
+            .allow("model").allow("internal", "model")
             .allow("health.probe", "model")
             .allow("health", "model", "health.probe")
             .allow("admin", "model")
             .allow("loadbalancer", "metrics", "model")
-            .allow("catalog", "metrics", "access", "model", "loadbalancer")
-            .allow("grpc", "access", "model", "loadbalancer", "catalog")
+            .allow("catalog", "metrics", "internal", "model", "loadbalancer")
+            .allow("grpc", "internal", "model", "loadbalancer", "catalog")
             .allow("http", "model", "loadbalancer", "catalog")
-            .allow("etcdnaming", "metrics", "model", "loadbalancer", "catalog")
-            .allow("registration", "metrics", "access", "model", "health")
+            .allow("etcdnaming", "internal", "metrics", "model", "loadbalancer", "catalog")
+            .allow("registration", "metrics", "internal", "model", "health")
             .allow(
                     PackageMap.ENTRANCE,
                     "metrics",
@@ -30,6 +29,6 @@ final class ArchitectureTest {
 
     @Test
     void packages_depend_only_on_what_the_map_allows() {
-        ArchitectureRules.of(PACKAGES).check();
+        ArchitectureRules.of(PACKAGES).publicApi().check();
     }
 }

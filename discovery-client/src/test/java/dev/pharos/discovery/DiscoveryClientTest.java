@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceView;

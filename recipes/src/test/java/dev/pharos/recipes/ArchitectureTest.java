@@ -7,19 +7,19 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.recipes")
             .allow("cache")
-            .allow("retry")
-            .allow("session", "retry")
-            .allow("stm", "retry")
-            .allow("atomic", "retry")
-            .allow("barrier", "retry", "session", "atomic")
-            .allow("contention", "retry", "session")
-            .allow("lock", "session", "contention")
-            .allow("election", "retry", "session", "atomic", "contention")
-            .allow("queue", "retry", "session", "contention")
-            .allow("topic", "retry", "session", "contention");
+            .allow(PackageMap.ENTRANCE).allow("internal.retry", PackageMap.ENTRANCE)
+            .allow("session", "internal.retry")
+            .allow("stm", "internal.retry")
+            .allow("atomic", "internal.retry")
+            .allow("barrier", "internal.retry", "session", "atomic")
+            .allow("internal.contention", "internal.retry", "session")
+            .allow("lock", "session", "internal.contention")
+            .allow("election", "internal.retry", "session", "atomic", "internal.contention")
+            .allow("queue", "internal.retry", "session", "internal.contention")
+            .allow("topic", "internal.retry", "session", "internal.contention");
 
     @Test
     void the_recipes_follow_the_architecture_rules() {
-        ArchitectureRules.of(PACKAGES).check();
+        ArchitectureRules.of(PACKAGES).publicApi().check();
     }
 }

@@ -1,7 +1,7 @@
 package dev.pharos.samples;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.PersistentKeyState;
 import dev.pharos.recipes.session.Session;

@@ -3,7 +3,7 @@ package dev.pharos.server;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.server.config.StorageOptions;
-import dev.pharos.server.disk.FailpointDisk;
+import dev.pharos.server.process.FailpointDisk;
 import java.util.concurrent.Executor;
 
 /**

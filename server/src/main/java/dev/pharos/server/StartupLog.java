@@ -7,7 +7,7 @@ import dev.pharos.kvstore.datadir.DataDirContent;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.StorageOptions.Durability;
-import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.BuildInfo;
 import java.util.List;
 

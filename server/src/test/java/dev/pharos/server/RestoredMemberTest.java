@@ -11,7 +11,7 @@ import dev.pharos.kvstore.datadir.RestoredDataDir;
 import dev.pharos.raft.storage.record.LogIdentity;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
-import dev.pharos.server.v2.V2Client;
+import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotRequest;
 import java.io.IOException;
 import java.io.OutputStream;

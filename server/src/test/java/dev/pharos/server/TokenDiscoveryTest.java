@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.bootstrap.discovery.ClusterDiscoveryException;
+import dev.pharos.server.cluster.bootstrap.ClusterDiscoveryException;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;

@@ -6,26 +6,26 @@ import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.spring")
-            .allow("connection")
-            .allow("config", "connection")
-            .allow("discovery")
-            .allow("registration", "connection")
+            .allow("internal.connection")
+            .allow("internal.config", "internal.connection")
+            .allow("internal.discovery")
+            .allow("internal.registration", "internal.connection")
             .allow("coordination")
             .allow("integration", "coordination")
-            .allow("actuator", "config", "coordination", "registration")
+            .allow("internal.actuator", "internal.config", "coordination", "internal.registration")
             .allow("test")
             .allow(
                     PackageMap.ENTRANCE,
-                    "connection",
-                    "config",
-                    "discovery",
-                    "registration",
+                    "internal.connection",
+                    "internal.config",
+                    "internal.discovery",
+                    "internal.registration",
                     "coordination",
                     "integration",
-                    "actuator");
+                    "internal.actuator");
 
     @Test
     void the_starter_follows_the_architecture_rules() {
-        ArchitectureRules.of(PACKAGES).check();
+        ArchitectureRules.of(PACKAGES).publicApi().check();
     }
 }

@@ -11,7 +11,7 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.PharosLeaderOnly;
 import dev.pharos.spring.coordination.PharosLocked;
-import dev.pharos.spring.discovery.PharosDiscoveryClient;
+import dev.pharos.spring.internal.discovery.PharosDiscoveryClient;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;

@@ -1,7 +1,7 @@
 package dev.pharos.agent.dns;
 import java.util.function.Function;
 import com.codahale.metrics.Counter;
-import dev.pharos.client.program.ProgramMetrics;
+import dev.pharos.client.internal.program.ProgramMetrics;
 
 import dev.pharos.agent.dns.DnsZone.Answer;
 import dev.pharos.agent.dns.DnsZone.Entry;

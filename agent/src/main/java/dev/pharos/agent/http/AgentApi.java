@@ -1,9 +1,9 @@
 package dev.pharos.agent.http;
 import java.util.concurrent.CompletableFuture;
-import dev.pharos.client.program.ProgramMetrics;
-import dev.pharos.client.program.HttpService.Request;
-import dev.pharos.client.program.HttpService.Reply;
-import dev.pharos.client.program.HttpService;
+import dev.pharos.client.internal.program.ProgramMetrics;
+import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.client.internal.program.HttpService;
 
 
 import com.google.gson.GsonBuilder;

@@ -1,11 +1,11 @@
 package dev.pharos.agent.listen;
 
 import com.google.protobuf.Descriptors.Descriptor;
-import dev.pharos.wire.budget.ChargedCall;
-import dev.pharos.wire.budget.FairBudget;
-import dev.pharos.wire.budget.FairBudget.Account;
-import dev.pharos.wire.budget.FieldCount;
-import dev.pharos.wire.budget.Tenant;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FieldCount;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Context;

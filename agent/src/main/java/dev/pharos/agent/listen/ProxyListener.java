@@ -1,5 +1,5 @@
 package dev.pharos.agent.listen;
-import dev.pharos.client.program.HttpService;
+import dev.pharos.client.internal.program.HttpService;
 
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;

@@ -1,7 +1,7 @@
 package dev.pharos.agent.listen;
 
-import dev.pharos.wire.tls.PemFiles;
-import dev.pharos.wire.tls.ReloadingFiles;
+import dev.pharos.wire.internal.tls.PemFiles;
+import dev.pharos.wire.internal.tls.ReloadingFiles;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,7 +1,7 @@
 package dev.pharos.agent.listen;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 
-import dev.pharos.wire.dns.SrvRecord;
+import dev.pharos.wire.internal.dns.SrvRecord;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;

@@ -1,8 +1,8 @@
 package dev.pharos.agent.proxy;
 
 import com.google.protobuf.Descriptors;
-import dev.pharos.client.channel.LeaderRequirement;
-import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.RpcProto;
 import dev.pharos.wire.proto.v3electionpb.V3ElectionProto;
 import dev.pharos.wire.proto.v3lockpb.V3LockProto;

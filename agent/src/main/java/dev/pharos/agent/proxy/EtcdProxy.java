@@ -1,9 +1,9 @@
 package dev.pharos.agent.proxy;
 import com.google.gson.JsonObject;
-import dev.pharos.client.program.ProgramMetrics;
-import dev.pharos.client.program.HttpService.Request;
-import dev.pharos.client.program.HttpService.Reply;
-import dev.pharos.client.program.HttpService;
+import dev.pharos.client.internal.program.ProgramMetrics;
+import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.client.internal.program.HttpService;
 
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
@@ -16,7 +16,7 @@ import dev.pharos.agent.relay.Upstream;
 import dev.pharos.agent.view.PrefixViewReader;
 import dev.pharos.agent.watch.SharedWatches;
 import dev.pharos.client.Client;
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;

@@ -1,5 +1,5 @@
 package dev.pharos.agent.registration;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;

@@ -1,9 +1,9 @@
 package dev.pharos.agent.relay;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.channel.ForwardedCall;
-import dev.pharos.client.channel.LeaderRequirement;
-import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.client.internal.channel.ForwardedCall;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;

@@ -1,12 +1,12 @@
 package dev.pharos.agent.relay;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.channel.ForwardedCall;
-import dev.pharos.client.channel.LeaderRequirement;
-import dev.pharos.wire.budget.FairBudget;
-import dev.pharos.wire.budget.FairBudget.Account;
-import dev.pharos.wire.budget.Tenant;
-import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.ForwardedCall;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.RetryPolicy;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.netty.channel.EventLoop;

@@ -1,12 +1,12 @@
 package dev.pharos.agent.view;
 
 import dev.pharos.agent.relay.Upstream;
-import dev.pharos.client.channel.LeaderRequirement;
-import dev.pharos.client.channel.RequestStream;
-import dev.pharos.client.channel.RpcRequest;
-import dev.pharos.client.channel.StreamListener;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -19,7 +19,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.MethodDescriptor;

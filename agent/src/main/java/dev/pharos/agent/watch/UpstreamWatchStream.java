@@ -2,7 +2,7 @@ package dev.pharos.agent.watch;
 
 import dev.pharos.agent.relay.Caller;
 import dev.pharos.agent.relay.Upstream;
-import dev.pharos.client.channel.ForwardedCall;
+import dev.pharos.client.internal.channel.ForwardedCall;
 import dev.pharos.wire.proto.etcdserverpb.WatchCancelRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;

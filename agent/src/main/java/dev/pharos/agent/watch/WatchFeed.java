@@ -2,7 +2,7 @@ package dev.pharos.agent.watch;
 
 import dev.pharos.agent.relay.Caller;
 import dev.pharos.agent.relay.Upstream;
-import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;

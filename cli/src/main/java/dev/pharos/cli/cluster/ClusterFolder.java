@@ -2,7 +2,7 @@ package dev.pharos.cli.cluster;
 
 import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.runtime.NewPassword;
-import dev.pharos.wire.tls.CertificateAuthority;
+import dev.pharos.wire.internal.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

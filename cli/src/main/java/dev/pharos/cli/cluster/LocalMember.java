@@ -1,5 +1,5 @@
 package dev.pharos.cli.cluster;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.text.ByteText;

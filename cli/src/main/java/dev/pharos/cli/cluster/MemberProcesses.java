@@ -1,6 +1,6 @@
 package dev.pharos.cli.cluster;
 
-import dev.pharos.wire.text.GoDuration;
+import dev.pharos.wire.internal.text.GoDuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.pharos.cli.json;
 
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.Utf8Decoder;
-import dev.pharos.wire.text.JsonEscaping;
+import dev.pharos.wire.internal.text.JsonEscaping;
 import java.util.Base64;
 
 /** Writes a JSON value without whitespace, and escapes strings like Go's {@code encoding/json}. Not thread-safe. */

@@ -5,7 +5,6 @@ import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
-import dev.pharos.client.channel.ConnectionOptions.MessageLimits;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.TlsOptions.Verification;

@@ -3,7 +3,7 @@ package dev.pharos.cli.runtime;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.error.GoStatusText;
+import dev.pharos.wire.internal.GoStatusText;
 
 /** Formats a failed call like etcd's tool. */
 public final class ErrorText {

@@ -2,7 +2,7 @@ package dev.pharos.cli.runtime;
 
 import dev.pharos.cli.runtime.ProcessContext.Stream;
 import dev.pharos.cli.text.ByteText;
-import dev.pharos.wire.tls.PemFiles;
+import dev.pharos.wire.internal.tls.PemFiles;
 import java.io.Console;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import dev.pharos.cli.output.ResponseFormat;
 import dev.pharos.cli.output.ResponseFormats;
 import dev.pharos.cli.runtime.ProcessContext.Stream;
 import dev.pharos.client.Client;
-import dev.pharos.client.channel.RpcRequest;
+import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;

@@ -2,9 +2,9 @@ package dev.pharos.cli.runtime;
 
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.output.OutputBuffer;
-import dev.pharos.wire.dns.SrvRecord;
-import dev.pharos.wire.dns.SrvResolver;
-import dev.pharos.wire.dns.SrvResolver.SrvLookupException;
+import dev.pharos.wire.internal.dns.SrvRecord;
+import dev.pharos.wire.internal.dns.SrvResolver;
+import dev.pharos.wire.internal.dns.SrvResolver.SrvLookupException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

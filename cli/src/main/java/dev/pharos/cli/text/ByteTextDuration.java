@@ -1,6 +1,6 @@
 package dev.pharos.cli.text;
 
-import dev.pharos.wire.text.GoDuration;
+import dev.pharos.wire.internal.text.GoDuration;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;

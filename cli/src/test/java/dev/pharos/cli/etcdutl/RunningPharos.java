@@ -3,7 +3,7 @@ package dev.pharos.cli.etcdutl;
 import dev.pharos.server.KvServer;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
-import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.observation.log.ServerLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

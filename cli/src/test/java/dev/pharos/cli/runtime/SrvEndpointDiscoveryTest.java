@@ -8,7 +8,7 @@ import dev.pharos.cli.arguments.ArgumentParser;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.output.OutputBuffer;
 import dev.pharos.testkit.dns.LoopbackNameServer;
-import dev.pharos.wire.dns.SrvResolver;
+import dev.pharos.wire.internal.dns.SrvResolver;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -10,7 +10,7 @@ import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2NodeReader;
 import dev.pharos.cli.v2.client.V2Request;
 import dev.pharos.cli.v2.client.V2Watch;
-import dev.pharos.wire.tls.CertificateAuthority;
+import dev.pharos.wire.internal.tls.CertificateAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package dev.pharos.cli.v2;
 import java.util.Optional;
-import dev.pharos.wire.tls.ClientTls;
+import dev.pharos.wire.internal.tls.ClientTls;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

@@ -1,7 +1,10 @@
 package dev.pharos.client.kv;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.rpc.KvRpc;
+import dev.pharos.client.internal.Namespace;
+
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;

@@ -1,6 +1,6 @@
 package dev.pharos.client.kv;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.error.EtcdError;

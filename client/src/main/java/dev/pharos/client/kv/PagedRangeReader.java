@@ -1,5 +1,7 @@
 package dev.pharos.client.kv;
 
+import dev.pharos.client.rpc.KvRpc;
+
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;

@@ -1,5 +1,7 @@
 package dev.pharos.client.kv;
 
+import dev.pharos.client.internal.Namespace;
+
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

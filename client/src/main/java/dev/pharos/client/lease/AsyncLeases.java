@@ -1,8 +1,8 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.Endpoint;

@@ -1,9 +1,9 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.metrics.ClientMeter;
-import dev.pharos.client.model.DurationText;
+import dev.pharos.client.internal.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;

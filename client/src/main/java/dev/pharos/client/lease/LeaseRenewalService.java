@@ -1,9 +1,9 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.channel.LeaderRequirement;
-import dev.pharos.client.channel.RpcRequest;
-import dev.pharos.client.concurrent.CallbackDispatcher;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;

@@ -1,11 +1,11 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.channel.RpcRequest;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;

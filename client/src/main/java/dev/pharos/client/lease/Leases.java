@@ -1,6 +1,6 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.pharos.client.lease;
 
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
-import dev.pharos.wire.error.RetryPolicy;
+import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import io.grpc.Status;
 import java.util.ArrayDeque;

@@ -1,5 +1,7 @@
 package dev.pharos.client.model;
 
+import dev.pharos.client.internal.DurationText;
+
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.time.Duration;

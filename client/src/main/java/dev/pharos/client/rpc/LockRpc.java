@@ -1,7 +1,7 @@
 package dev.pharos.client.rpc;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.channel.RpcRequest;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.LockResponse;

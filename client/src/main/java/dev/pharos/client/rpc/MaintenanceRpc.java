@@ -1,9 +1,8 @@
 package dev.pharos.client.rpc;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.channel.LeaderRequirement;
-import dev.pharos.client.channel.ResponseStream;
-import dev.pharos.client.channel.RpcRequest;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;

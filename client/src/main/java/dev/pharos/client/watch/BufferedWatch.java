@@ -1,8 +1,8 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.watch.stream.ResumingWatchStream;
-import dev.pharos.client.watch.stream.StreamWatch;
-import dev.pharos.client.watch.stream.WatchNotification;
+import dev.pharos.client.internal.watch.ResumingWatchStream;
+import dev.pharos.client.internal.watch.StreamWatch;
+import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,16 +1,16 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.channel.ClusterChannel;
-import dev.pharos.client.concurrent.CallbackDispatcher;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.kv.AsyncKv;
-import dev.pharos.client.kv.KvRpc;
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.rpc.KvRpc;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.watch.WatchOptions.Option;
-import dev.pharos.client.watch.stream.ResumingWatchStream;
+import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Set;

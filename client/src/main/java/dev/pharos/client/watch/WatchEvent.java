@@ -1,6 +1,6 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.kv.Namespace;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.value.Bytes;

@@ -1,6 +1,6 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
+import dev.pharos.client.internal.CallbackDispatcher;
 import java.util.concurrent.CompletableFuture;
 
 /** The handle of a watch. Thread-safe. Futures complete on callback threads. */

@@ -2,8 +2,8 @@ package dev.pharos.client.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.metrics.ClientMetrics;
 import io.grpc.Status;
 import java.time.Duration;

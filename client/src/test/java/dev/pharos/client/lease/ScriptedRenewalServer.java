@@ -1,7 +1,7 @@
 package dev.pharos.client.lease;
 
-import dev.pharos.client.channel.RequestStream;
-import dev.pharos.client.channel.StreamListener;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;

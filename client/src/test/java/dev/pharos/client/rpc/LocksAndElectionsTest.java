@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.ClientTestBase;
 import dev.pharos.client.Requests;
-import dev.pharos.client.channel.ResponseStream;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientTestBase;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.testservers.EveryServer;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.client.concurrent.CallbackThreadPool;
+import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,8 +1,10 @@
 package dev.pharos.discovery.catalog;
 
+import dev.pharos.discovery.internal.InstanceCodec;
+
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;

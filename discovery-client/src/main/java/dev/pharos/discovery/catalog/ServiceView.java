@@ -1,9 +1,11 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
-import dev.pharos.discovery.access.DiscoveryException;
-import dev.pharos.discovery.access.DiscoveryException.Reason;
+import dev.pharos.discovery.internal.ConsumerAckWriter;
+
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.model.DiscoveryException;
+import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
@@ -12,8 +14,8 @@ import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.metrics.ServiceStats;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.recipes.retry.Timeouts;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

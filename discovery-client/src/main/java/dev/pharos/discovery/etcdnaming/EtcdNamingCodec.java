@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.pharos.discovery.catalog.InstanceCodec;
+import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.registry.InstanceAttributes;

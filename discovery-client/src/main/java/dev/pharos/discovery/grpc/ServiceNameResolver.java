@@ -1,6 +1,6 @@
 package dev.pharos.discovery.grpc;
 
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.wire.registry.ServiceInstance;

@@ -1,6 +1,6 @@
 package dev.pharos.discovery.health;
 
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package dev.pharos.discovery.health;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.CallbackThreadPool;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.CallbackThreadPool;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.health.probe.Health;
 import java.lang.System.Logger.Level;
 import java.util.Collection;

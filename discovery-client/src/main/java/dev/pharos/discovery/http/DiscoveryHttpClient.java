@@ -4,7 +4,7 @@ import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.ConnectException;

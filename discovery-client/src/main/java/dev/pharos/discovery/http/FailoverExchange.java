@@ -5,7 +5,7 @@ import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.loadbalancer.WeightedInstance;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

@@ -3,7 +3,7 @@ package dev.pharos.discovery.metrics;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.metrics.ServiceGauges.ServiceGauge;
 import java.util.Map;
 import java.util.TreeSet;

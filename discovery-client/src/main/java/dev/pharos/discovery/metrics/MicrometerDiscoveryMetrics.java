@@ -1,6 +1,6 @@
 package dev.pharos.discovery.metrics;
 
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.metrics.ServiceGauges.ServiceGauge;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

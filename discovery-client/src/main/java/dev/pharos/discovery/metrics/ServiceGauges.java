@@ -1,6 +1,6 @@
 package dev.pharos.discovery.metrics;
 
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;

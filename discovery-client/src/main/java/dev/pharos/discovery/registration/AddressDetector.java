@@ -1,7 +1,7 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.client.model.Endpoint;
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

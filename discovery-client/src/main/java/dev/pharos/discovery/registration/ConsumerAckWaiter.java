@@ -7,7 +7,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.discovery.model.ConsumerAck;
+import dev.pharos.discovery.internal.ConsumerAck;
 import dev.pharos.wire.value.Bytes;
 import java.util.HashMap;
 import java.util.Map;

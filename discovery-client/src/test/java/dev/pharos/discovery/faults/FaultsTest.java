@@ -3,7 +3,7 @@ package dev.pharos.discovery.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;

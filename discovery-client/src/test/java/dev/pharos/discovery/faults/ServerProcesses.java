@@ -1,7 +1,7 @@
 package dev.pharos.discovery.faults;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.server.ServerMain;

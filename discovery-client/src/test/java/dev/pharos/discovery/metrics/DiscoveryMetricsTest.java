@@ -12,7 +12,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
-import dev.pharos.discovery.model.ConsumerAck;
+import dev.pharos.discovery.internal.ConsumerAck;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;

@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.command;
 import picocli.CommandLine.Mixin;
-import dev.pharos.client.program.ConnectionMixin;
+import dev.pharos.client.internal.program.ConnectionMixin;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;

@@ -1,5 +1,5 @@
 package dev.pharos.haproxy.command;
-import dev.pharos.client.program.Systemd;
+import dev.pharos.client.internal.program.Systemd;
 
 import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.status.StatusReport;

@@ -1,5 +1,5 @@
 package dev.pharos.haproxy.command;
-import dev.pharos.client.program.HttpService;
+import dev.pharos.client.internal.program.HttpService;
 
 import dev.pharos.client.Client;
 import dev.pharos.haproxy.command.RenderPreview.Preview;

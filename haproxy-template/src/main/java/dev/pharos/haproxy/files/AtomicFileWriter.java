@@ -1,5 +1,5 @@
 package dev.pharos.haproxy.files;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;

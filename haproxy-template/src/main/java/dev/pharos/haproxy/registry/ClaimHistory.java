@@ -11,7 +11,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.Claim.Kind;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.Client;
-import dev.pharos.discovery.model.ConsumerAck;
+import dev.pharos.discovery.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;

@@ -2,7 +2,7 @@ package dev.pharos.haproxy.registry;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
-import dev.pharos.client.concurrent.CallbackThreadPool;
+import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.files.AtomicFileWriter;

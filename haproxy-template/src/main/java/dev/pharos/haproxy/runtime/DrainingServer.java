@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.runtime;
 
 import dev.pharos.haproxy.config.ServerLine;
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 
 /** A server that gets no new sessions and is waiting for the old ones to end. Guarded by its owner. */

@@ -1,8 +1,8 @@
 package dev.pharos.haproxy.status;
 
-import dev.pharos.client.program.HttpService;
-import dev.pharos.client.program.HttpService.Reply;
-import dev.pharos.client.program.ProgramMetrics;
+import dev.pharos.client.internal.program.HttpService;
+import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.client.internal.program.ProgramMetrics;
 import java.util.function.ToDoubleFunction;
 import java.net.InetSocketAddress;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;

@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.sync;
 
 import dev.pharos.haproxy.sync.Synchronizer.RoundResult;
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 import java.util.function.Consumer;
 

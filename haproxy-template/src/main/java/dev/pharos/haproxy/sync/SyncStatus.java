@@ -2,7 +2,7 @@ package dev.pharos.haproxy.sync;
 import java.util.Locale;
 import java.util.function.Function;
 import com.codahale.metrics.Counter;
-import dev.pharos.client.program.ProgramMetrics;
+import dev.pharos.client.internal.program.ProgramMetrics;
 
 import java.time.Duration;
 import java.time.Instant;

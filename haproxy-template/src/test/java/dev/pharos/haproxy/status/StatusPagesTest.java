@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.net.InetAddress;
 import dev.pharos.haproxy.sync.SyncStatus;
 import java.time.Instant;
-import dev.pharos.client.program.HttpService;
+import dev.pharos.client.internal.program.HttpService;
 import java.util.List;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

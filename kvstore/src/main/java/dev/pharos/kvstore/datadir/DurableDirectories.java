@@ -1,5 +1,5 @@
 package dev.pharos.kvstore.datadir;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.failpoint;
 
-import dev.pharos.wire.text.GoDuration;
+import dev.pharos.wire.internal.text.GoDuration;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.lease;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

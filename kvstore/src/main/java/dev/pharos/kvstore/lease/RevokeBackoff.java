@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.lease;
 
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 
 /**

@@ -3,7 +3,7 @@ package dev.pharos.kvstore.operations;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.raft.model.RoleName;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.wire.budget.Tenant;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;

@@ -1,9 +1,9 @@
 package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
-import dev.pharos.wire.budget.FairBudget;
-import dev.pharos.wire.budget.FairBudget.Account;
-import dev.pharos.wire.budget.Tenant;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.error.EtcdError;
 import org.jspecify.annotations.Nullable;
 

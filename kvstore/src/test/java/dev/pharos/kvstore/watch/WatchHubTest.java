@@ -16,7 +16,7 @@ import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
-import dev.pharos.wire.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.atomic;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.wire.value.Bytes;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;

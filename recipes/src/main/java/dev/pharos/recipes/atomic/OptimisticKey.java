@@ -11,7 +11,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;

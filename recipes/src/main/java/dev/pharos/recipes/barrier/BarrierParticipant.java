@@ -1,6 +1,6 @@
 package dev.pharos.recipes.barrier;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
@@ -9,8 +9,8 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
-import dev.pharos.recipes.retry.RetryingCall;
-import dev.pharos.recipes.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.RetryingCall;
+import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package dev.pharos.recipes.barrier;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -10,10 +10,10 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import dev.pharos.recipes.atomic.VersionedValue;
-import dev.pharos.recipes.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

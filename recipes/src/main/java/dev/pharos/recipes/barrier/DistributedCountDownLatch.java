@@ -1,7 +1,7 @@
 package dev.pharos.recipes.barrier;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
 import dev.pharos.recipes.atomic.VersionedValue;

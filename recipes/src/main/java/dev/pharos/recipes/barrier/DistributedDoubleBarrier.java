@@ -1,9 +1,9 @@
 package dev.pharos.recipes.barrier;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.DurationText;
-import dev.pharos.recipes.retry.Timeouts;
+import dev.pharos.client.internal.DurationText;
+import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.value.Bytes;

@@ -1,5 +1,5 @@
 package dev.pharos.recipes.cache;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.cache;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch;

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.election;
 
-import dev.pharos.client.concurrent.CallbackDispatcher;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.recipes.retry.RetryBackoff;
+import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

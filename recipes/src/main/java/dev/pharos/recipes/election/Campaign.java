@@ -1,10 +1,10 @@
 package dev.pharos.recipes.election;
 
-import dev.pharos.recipes.contention.ContenderQueue;
-import dev.pharos.recipes.contention.HeadPosition;
-import dev.pharos.recipes.retry.RetryBackoff;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;

@@ -1,15 +1,15 @@
 package dev.pharos.recipes.election;
 
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.DurationText;
+import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.watch.WatchOptions;
-import dev.pharos.recipes.contention.ContenderQueue;
-import dev.pharos.recipes.contention.HeadPosition;
-import dev.pharos.recipes.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.pharos.recipes.election;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
-import dev.pharos.recipes.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.HeadPosition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -6,7 +6,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.recipes.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

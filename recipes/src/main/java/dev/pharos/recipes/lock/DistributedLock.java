@@ -1,11 +1,11 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.DurationText;
-import dev.pharos.recipes.contention.ContenderQueue;
-import dev.pharos.recipes.contention.TimedFutures;
+import dev.pharos.client.internal.DurationText;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;

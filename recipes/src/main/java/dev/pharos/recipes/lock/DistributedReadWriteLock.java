@@ -1,10 +1,10 @@
 package dev.pharos.recipes.lock;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
-import dev.pharos.recipes.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
 

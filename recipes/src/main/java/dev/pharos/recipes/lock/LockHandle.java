@@ -1,10 +1,10 @@
 package dev.pharos.recipes.lock;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
-import dev.pharos.recipes.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.HeadPosition;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

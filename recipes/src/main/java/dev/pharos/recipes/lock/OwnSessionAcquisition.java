@@ -1,7 +1,7 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.Client;
-import dev.pharos.recipes.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.Optional;

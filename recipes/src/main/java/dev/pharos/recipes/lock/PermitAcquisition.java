@@ -1,8 +1,8 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.contention.ContenderQueue;
-import dev.pharos.recipes.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.session.Session;
 import java.util.List;
 import java.util.Optional;

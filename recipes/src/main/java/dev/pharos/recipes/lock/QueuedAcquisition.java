@@ -1,9 +1,9 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.contention.ContenderQueue;
-import dev.pharos.recipes.contention.HeadPosition;
-import dev.pharos.recipes.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.lock.HeldLocks.Owner;
 import java.util.List;
 import java.util.Optional;

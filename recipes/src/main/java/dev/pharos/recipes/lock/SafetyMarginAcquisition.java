@@ -1,6 +1,6 @@
 package dev.pharos.recipes.lock;
 
-import dev.pharos.recipes.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.TimedFutures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -11,7 +11,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;

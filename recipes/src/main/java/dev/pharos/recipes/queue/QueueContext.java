@@ -5,8 +5,8 @@ import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
-import dev.pharos.recipes.retry.RetryingCall;
-import dev.pharos.recipes.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.RetryingCall;
+import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;

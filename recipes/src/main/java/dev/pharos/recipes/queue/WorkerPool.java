@@ -1,6 +1,6 @@
 package dev.pharos.recipes.queue;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -13,7 +13,7 @@ import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.recipes.retry.RetryBackoff;
+import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.error.CompletionCause;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
 
 /** The session's lease is lost, or may be, and everything that was bound to it with it. */

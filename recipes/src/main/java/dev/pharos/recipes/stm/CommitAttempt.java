@@ -1,6 +1,6 @@
 package dev.pharos.recipes.stm;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Get;
@@ -9,7 +9,7 @@ import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.stm.Transaction.PendingWrite;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.pharos.recipes.stm;
 
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package dev.pharos.recipes.stm;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.model.CallOutcomeUnknownException;
-import dev.pharos.recipes.retry.RetryBackoff;
-import dev.pharos.recipes.retry.RetryingCommitter;
-import dev.pharos.recipes.retry.WriteConflictException;
+import dev.pharos.recipes.internal.retry.RetryBackoff;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
+import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.stm.CommitAttempt.WriteConflict;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;

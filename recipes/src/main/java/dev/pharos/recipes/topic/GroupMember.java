@@ -1,8 +1,8 @@
 package dev.pharos.recipes.topic;
 
-import dev.pharos.client.concurrent.Subscription;
-import dev.pharos.recipes.contention.ContenderQueue;
-import dev.pharos.recipes.contention.HeadPosition;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.concurrent.CompletableFuture;

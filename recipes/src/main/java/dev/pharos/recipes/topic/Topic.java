@@ -1,8 +1,8 @@
 package dev.pharos.recipes.topic;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;

@@ -7,7 +7,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.recipes.retry.RetryingCall;
+import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.topic.TopicPageReader.Page;
 import java.lang.System.Logger.Level;
 import java.util.List;

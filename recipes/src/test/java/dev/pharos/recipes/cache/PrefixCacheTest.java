@@ -3,7 +3,7 @@ package dev.pharos.recipes.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.CallbackThreadPool;
+import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;

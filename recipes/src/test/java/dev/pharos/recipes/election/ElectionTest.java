@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
-import dev.pharos.client.channel.ResponseStream;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.rpc.ResponseStream;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;

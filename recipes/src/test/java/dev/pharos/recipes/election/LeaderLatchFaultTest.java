@@ -8,7 +8,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.Eventually;
-import dev.pharos.recipes.retry.RetryingCommitter;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;

@@ -2,7 +2,7 @@ package dev.pharos.recipes.faults;
 
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.lock.LockLostException;
-import dev.pharos.recipes.retry.WriteConflictException;
+import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Futures;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;

@@ -8,7 +8,7 @@ import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.recipes.Eventually;
-import dev.pharos.recipes.retry.WriteConflictException;
+import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestServer;

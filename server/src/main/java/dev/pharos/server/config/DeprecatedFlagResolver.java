@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogField;
-import dev.pharos.wire.text.GoStrings;
+import dev.pharos.server.observation.log.LogField;
+import dev.pharos.wire.internal.text.GoStrings;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogOptions;
+import dev.pharos.server.observation.log.LogOptions;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogField;
-import dev.pharos.server.logging.LogLevel;
+import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.observation.log.LogLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogField;
-import dev.pharos.server.logging.LogLevel;
+import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.observation.log.LogLevel;
 import java.util.List;
 
 /** A log entry that was created before the log was open. */

@@ -1,8 +1,8 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogField;
-import dev.pharos.server.logging.LogLevel;
-import dev.pharos.wire.text.GoStrings;
+import dev.pharos.server.observation.log.LogField;
+import dev.pharos.server.observation.log.LogLevel;
+import dev.pharos.wire.internal.text.GoStrings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

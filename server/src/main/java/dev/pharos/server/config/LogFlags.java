@@ -1,10 +1,10 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogFormat;
-import dev.pharos.server.logging.LogLevel;
-import dev.pharos.server.logging.LogOptions;
-import dev.pharos.server.logging.LogRotation;
-import dev.pharos.wire.text.GoStrings;
+import dev.pharos.server.observation.log.LogFormat;
+import dev.pharos.server.observation.log.LogLevel;
+import dev.pharos.server.observation.log.LogOptions;
+import dev.pharos.server.observation.log.LogRotation;
+import dev.pharos.wire.internal.text.GoStrings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

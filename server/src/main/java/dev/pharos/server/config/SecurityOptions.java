@@ -1,6 +1,6 @@
 package dev.pharos.server.config;
 
-import dev.pharos.server.logging.LogRotation;
+import dev.pharos.server.observation.log.LogRotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
-import dev.pharos.server.logging.ServerLog;
+import dev.pharos.server.observation.log.ServerLog;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.pharos.server.chaos;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import dev.pharos.server.v2.V2Client;
-import dev.pharos.server.v2.V2Client.Reply;
+import dev.pharos.server.api.v2.V2Client;
+import dev.pharos.server.api.v2.V2Client.Reply;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.WatchRecorder;
-import dev.pharos.wire.error.WatchCancelReason;
+import dev.pharos.wire.internal.WatchCancelReason;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;

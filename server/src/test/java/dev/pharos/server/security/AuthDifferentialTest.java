@@ -8,7 +8,7 @@ import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.resources.ResourceCloser;
+import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;

@@ -12,7 +12,7 @@ import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
-import dev.pharos.server.resources.ResourceCloser;
+import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.InputStream;

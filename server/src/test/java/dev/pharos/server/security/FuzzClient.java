@@ -8,7 +8,7 @@ import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.RaftMessage.TimeoutNow;
 import dev.pharos.server.chaos.RandomInput;
 import dev.pharos.server.chaos.WireBytes;
-import dev.pharos.server.peer.codec.StreamType;
+import dev.pharos.server.cluster.peer.connection.StreamType;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;

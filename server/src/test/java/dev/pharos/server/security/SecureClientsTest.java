@@ -9,7 +9,7 @@ import com.google.gson.JsonParser;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.resources.ResourceCloser;
+import dev.pharos.server.config.resources.ResourceCloser;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.PutOption;

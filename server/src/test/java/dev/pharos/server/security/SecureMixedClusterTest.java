@@ -9,7 +9,7 @@ import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.resources.ResourceCloser;
+import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;

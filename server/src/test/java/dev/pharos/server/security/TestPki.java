@@ -1,8 +1,8 @@
 package dev.pharos.server.security;
 
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.wire.tls.CertificateAuthority;
-import dev.pharos.wire.tls.PemFiles.Identity;
+import dev.pharos.wire.internal.tls.CertificateAuthority;
+import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;

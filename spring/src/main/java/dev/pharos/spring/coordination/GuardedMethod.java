@@ -1,6 +1,6 @@
 package dev.pharos.spring.coordination;
 
-import dev.pharos.client.model.DurationText;
+import dev.pharos.client.internal.DurationText;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;

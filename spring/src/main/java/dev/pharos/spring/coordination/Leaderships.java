@@ -1,6 +1,6 @@
 package dev.pharos.spring.coordination;
 
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.election.Election;
 import dev.pharos.recipes.election.LeaderLatch;
 import dev.pharos.recipes.election.LeaderLatchListener;

@@ -1,5 +1,10 @@
 package dev.pharos.wire.error;
 
+import dev.pharos.wire.internal.GatewayHttpStatus;
+import dev.pharos.wire.internal.GoStatusText;
+import dev.pharos.wire.internal.GrpcRefusal;
+import dev.pharos.wire.internal.WatchCancelReason;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.wire.contract.ContractTable;

@@ -1,5 +1,5 @@
 package dev.pharos.cli.etcdctl.endpoint;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitCode;
@@ -10,7 +10,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.ByteTextDuration;
 import dev.pharos.cli.text.EtcdNumberFormat;
-import dev.pharos.client.channel.ResponseStream;
+import dev.pharos.client.rpc.ResponseStream;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
-import dev.pharos.client.channel.ResponseStream;
+import dev.pharos.client.rpc.ResponseStream;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortOrder;

@@ -7,7 +7,7 @@ import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.StandardInputReader;
 import dev.pharos.cli.text.ShellWords;
-import dev.pharos.client.watch.stream.WatchQueue;
+import dev.pharos.client.internal.watch.WatchQueue;
 import java.util.List;
 import java.util.Map;
 

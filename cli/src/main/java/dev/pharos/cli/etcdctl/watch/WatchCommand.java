@@ -11,10 +11,10 @@ import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.watch.stream.WatchNotification;
-import dev.pharos.client.watch.stream.WatchQueue;
+import dev.pharos.client.internal.watch.WatchNotification;
+import dev.pharos.client.internal.watch.WatchQueue;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.error.GoStatusText;
+import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class WatchCommand implements Command {
     private static final WatchResponse CANCELED =
             WatchResponse.newBuilder().setCanceled(true).build();
 
-    private final Map<dev.pharos.client.watch.stream.StreamWatch, List<String>> commands = new ConcurrentHashMap<>();
+    private final Map<dev.pharos.client.internal.watch.StreamWatch, List<String>> commands = new ConcurrentHashMap<>();
 
     @Override
     public CommandSyntax syntax() {

@@ -1,6 +1,6 @@
 package dev.pharos.cli.etcdutl.console;
 
-import dev.pharos.wire.text.JsonEscaping;
+import dev.pharos.wire.internal.text.JsonEscaping;
 import java.io.PrintStream;
 import java.time.Clock;
 import java.time.format.DateTimeFormatter;

@@ -1,5 +1,5 @@
 package dev.pharos.cli.etcdutl.datadir;
-import dev.pharos.wire.retry.DurableFiles;
+import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.etcdutl.console.FileErrorText;
 import dev.pharos.cli.etcdutl.console.ToolContext;

@@ -7,7 +7,7 @@ import dev.pharos.cli.runtime.ShutdownSignals;
 import dev.pharos.cli.services.output.InstanceFormatter;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.discovery.access.DiscoveryException;
+import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;

@@ -7,7 +7,7 @@ import dev.pharos.client.kv.Kv;
 import dev.pharos.client.lease.LeaseInfo;
 import dev.pharos.client.lease.Leases;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.discovery.model.ConsumerAck;
+import dev.pharos.discovery.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;

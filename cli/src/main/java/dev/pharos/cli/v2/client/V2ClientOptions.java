@@ -1,6 +1,6 @@
 package dev.pharos.cli.v2.client;
 
-import dev.pharos.wire.tls.ClientTls;
+import dev.pharos.wire.internal.tls.ClientTls;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.pharos.cli.v2.client;
 
 import dev.pharos.cli.v2.client.V2Connection.Response;
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

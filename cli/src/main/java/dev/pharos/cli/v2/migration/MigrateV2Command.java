@@ -11,7 +11,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
-import dev.pharos.wire.tls.ClientTls;
+import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -9,7 +9,7 @@ import dev.pharos.cli.v2.client.V2NodeReader;
 import dev.pharos.cli.v2.client.V2Request;
 import dev.pharos.cli.v2.client.V2ResponseNode;
 import dev.pharos.cli.v2.migration.MigrationWatches.Change;
-import dev.pharos.wire.retry.ExponentialBackoff;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.pharos.kvstore.watch.delivery;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.WatchLimits;
 import dev.pharos.kvstore.watch.protocol.WatchMessage;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
-import dev.pharos.wire.error.WatchCancelReason;
+import dev.pharos.wire.internal.WatchCancelReason;
 import java.util.Optional;
 
 /** Creates and cancels watchers. Owned by the hub's thread. */

@@ -1,7 +1,7 @@
 package dev.pharos.kvstore.watch.protocol;
 
-import dev.pharos.wire.budget.FairBudget;
-import dev.pharos.wire.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 
 /**
  * The options of a watch stream.

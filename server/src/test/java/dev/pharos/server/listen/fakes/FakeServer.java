@@ -1,7 +1,7 @@
 package dev.pharos.server.listen.fakes;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.server.listen.GrpcServerConfig;
+import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;

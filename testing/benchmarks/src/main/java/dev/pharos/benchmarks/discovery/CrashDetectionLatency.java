@@ -1,7 +1,7 @@
 package dev.pharos.benchmarks.discovery;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.concurrent.Subscription;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.catalog.ServiceView;

@@ -2,8 +2,8 @@ package dev.pharos.benchmarks.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pharos.wire.tls.PemFiles;
-import dev.pharos.wire.tls.PemFiles.Identity;
+import dev.pharos.wire.internal.tls.PemFiles;
+import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.OpenSsl;

@@ -62,8 +62,17 @@ public final class ArchitectureRules {
      * Adds the rule that no source file has more than a tenth of the module's lines. Useful from about thirty files on.
      */
     public ArchitectureRules fairShares() {
+        return with(new FileSizeRule());
+    }
+
+    /** Adds the rule for a library of applications: its public signatures name no internal type. */
+    public ArchitectureRules publicApi() {
+        return with(new PublicSignatureRule());
+    }
+
+    private ArchitectureRules with(ArchitectureRule rule) {
         List<ArchitectureRule> more = new ArrayList<>(rules);
-        more.add(new FileSizeRule());
+        more.add(rule);
         return new ArchitectureRules(map, pure, trusted, more);
     }
 

@@ -9,7 +9,8 @@ import java.util.Set;
  * The packages of one module, bottom-up, each with the packages that it may use. A package may use only packages that
  * were added before it, so a map never allows a cycle. Immutable.
  *
- * <p>Names are relative to the root package. The root package itself is {@link #ENTRANCE}.
+ * <p>Names are relative to the root package. The root package itself is {@link #ENTRANCE}. A name that ends with
+ * {@code .*} also stands for the packages below it, except those that are named themselves.
  */
 public final class PackageMap {
     /** The name of the root package, which contains the entry points of a module, if it has any. */
@@ -47,6 +48,15 @@ public final class PackageMap {
         return new PackageMap(root, grown);
     }
 
+    /** Returns this map with further packages on top, from the bottom up. Each may use all that come before it. */
+    public PackageMap layers(String... names) {
+        PackageMap grown = this;
+        for (String name : names) {
+            grown = grown.allow(name, grown.names().toArray(String[]::new));
+        }
+        return grown;
+    }
+
     String root() {
         return root;
     }
@@ -70,7 +80,11 @@ public final class PackageMap {
 
     /** Converts the full name of a package that this map {@linkplain #covers covers} to the name in the map. */
     String nameOf(String packageName) {
-        return packageName.equals(root) ? ENTRANCE : packageName.substring(root.length() + 1);
+        String name = packageName.equals(root) ? ENTRANCE : packageName.substring(root.length() + 1);
+        return knows(name) ? name : uses.keySet().stream()
+                .filter(part -> part.endsWith(".*") && (name + ".").startsWith(part.substring(0, part.length() - 1)))
+                .findFirst()
+                .orElse(name);
     }
 
     String fullName(String name) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * start hundreds of servers. All test JVMs of a module share it, in {@code target/server-archive}.
  */
 final class ServerArchive {
-    private static final String TRAINING = "dev.pharos.server.training.ServerTrainingRun";
+    private static final String TRAINING = "dev.pharos.server.process.training.ServerTrainingRun";
 
     /** The options of a JVM for the archive and for its class path. */
     static final List<String> OPTIONS = prepare();

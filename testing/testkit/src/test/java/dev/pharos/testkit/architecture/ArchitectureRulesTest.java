@@ -43,6 +43,15 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void an_internal_type_in_a_public_signature_fails() {
+        PackageMap map = PackageMap.of(PLANTED + "leak").layers("internal.*", PackageMap.ENTRANCE);
+
+        assertBroken(ArchitectureRules.of(map).publicApi(), map)
+                .hasMessageContaining("Tap.pipes() names " + PLANTED + "leak.internal.Pipe")
+                .hasMessageNotContaining("in the map");
+    }
+
+    @Test
     void a_cycle_fails() {
         PackageMap map = PackageMap.of(PLANTED + "knot").allow("left").allow("right", "left");
 

@@ -1,9 +1,0 @@
-package dev.pharos.client.concurrent;
-
-/** A registration of a listener. Closing it removes the listener. */
-@FunctionalInterface
-public interface Subscription extends AutoCloseable {
-    /** Stops further calls; one that is already running may still finish. Idempotent. */
-    @Override
-    void close();
-}

@@ -1,0 +1,76 @@
+package dev.pharos.client.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The default executor for callbacks: a thread pool that grows when callbacks block. Most callbacks return at once, so
+ * two threads share them: waking one thread for each of thousands of responses costs more than the callbacks. As long
+ * as tasks wait in the queue, more threads are added, so a blocking callback doesn't delay others.
+ *
+ * <p>The queue is bounded by the number of watches, leases and calls, each of which has at most one task in it.
+ * Thread-safe.
+ */
+public final class CallbackThreadPool implements Executor {
+    private static final int MIN_THREADS = 2;
+    private static final long IDLE_SECONDS = 5;
+    private static final long CHECK_MILLIS = 10;
+
+    private final AtomicInteger number = new AtomicInteger();
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            MIN_THREADS, MIN_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
+    private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+
+    /** Tasks submitted up to the last check. Owner: the running check. */
+    private long submittedTasks;
+
+    private CallbackThreadPool() {
+        threads.setMaximumPoolSize(Integer.MAX_VALUE);
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Creates a pool. Its threads are daemons and end when idle, so it need not be closed. */
+    public static Executor create() {
+        return new CallbackThreadPool();
+    }
+
+    private Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "pharos-callback-" + number.incrementAndGet());
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        threads.execute(task);
+        if (!threads.getQueue().isEmpty()) {
+            scheduleCheck();
+        }
+    }
+
+    private void scheduleCheck() {
+        if (!isCheckScheduled.get() && isCheckScheduled.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(this::adjustThreads);
+        }
+    }
+
+    /** Doubles the threads if a task has been waiting since the last check; otherwise keeps one more than are busy. */
+    private void adjustThreads() {
+        int queued = threads.getQueue().size();
+        long startedTasks = threads.getTaskCount() - queued;
+        boolean isStuck = queued > 0 && startedTasks < submittedTasks;
+        threads.setCorePoolSize(
+                isStuck ? 2 * threads.getPoolSize() : Math.max(MIN_THREADS, threads.getActiveCount() + 1));
+        submittedTasks = startedTasks + queued;
+        isCheckScheduled.set(false);
+        if (!threads.getQueue().isEmpty()) {
+            scheduleCheck();
+        }
+    }
+}

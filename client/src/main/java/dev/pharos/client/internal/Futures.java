@@ -1,0 +1,100 @@
+package dev.pharos.client.internal;
+
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Waits for futures on platform and virtual threads, unwraps their failures, and propagates their cancellation. */
+public final class Futures {
+    private Futures() {}
+
+    /**
+     * Waits for the result. If the thread is interrupted, the future is cancelled and the interrupt flag stays set.
+     *
+     * @throws CallFailedException if the future failed with it, or if the thread was interrupted
+     * @throws IllegalStateException on the client's network thread, which would wait for itself
+     */
+    public static <A> A await(CompletableFuture<A> future) {
+        try {
+            return awaitInterruptibly(future);
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+            Status status = Status.CANCELLED.withDescription("interrupted while waiting for the answer");
+            throw CallFailedException.of(status, Outcome.UNKNOWN);
+        }
+    }
+
+    /** Starts a call and waits for its result. On the network thread it throws without starting the call. */
+    public static <A> A await(Supplier<CompletableFuture<A>> call) {
+        rejectTransportThread();
+        return await(call.get());
+    }
+
+    /**
+     * Waits for the result, and throws if the thread is interrupted.
+     *
+     * @throws CallFailedException if the future failed with it
+     * @throws IllegalStateException on the client's network thread, which would wait for itself
+     */
+    public static <A> A awaitInterruptibly(CompletableFuture<A> future) throws InterruptedException {
+        try {
+            rejectTransportThread();
+            return future.get();
+        } catch (InterruptedException | IllegalStateException aborted) {
+            future.cancel(true);
+            throw aborted;
+        } catch (ExecutionException failed) {
+            throw toRuntimeException(failed.getCause());
+        }
+    }
+
+    private static void rejectTransportThread() {
+        if (Thread.currentThread() instanceof TransportThread) {
+            throw new IllegalStateException("this is the client's network thread, which must not wait for an answer:"
+                    + " use the asynchronous methods, or run this code on another thread (Client.dispatcher())");
+        }
+    }
+
+    /** Waits until the future has completed in any way, the timeout has passed or the thread is interrupted. */
+    public static void awaitCompletion(CompletableFuture<?> future, Duration timeout) {
+        try {
+            future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException interruption) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | CancellationException ended) {
+            // The future continues without this thread, or its failure is handled elsewhere.
+        }
+    }
+
+    /** The stack trace shows the caller; the original exception is the cause. */
+    private static RuntimeException toRuntimeException(@Nullable Throwable cause) {
+        if (cause instanceof Error error) {
+            throw error;
+        }
+        if (cause instanceof CallFailedException failure) {
+            return failure.rethrown();
+        }
+        return cause instanceof RuntimeException plain ? plain : new IllegalStateException(cause);
+    }
+
+    /** Cancels the source when the derived future is cancelled, and returns the derived one. */
+    // The ignored future is the last stage of its chain.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public static <A> CompletableFuture<A> propagateCancellation(
+            CompletableFuture<?> source, CompletableFuture<A> derived) {
+        derived.whenComplete((value, failure) -> {
+            if (derived.isCancelled()) {
+                source.cancel(false);
+            }
+        });
+        return derived;
+    }
+}

@@ -1,0 +1,109 @@
+package dev.pharos.client.internal.channel;
+import dev.pharos.wire.internal.tls.ClientTls;
+
+import dev.pharos.client.model.Endpoint;
+import io.grpc.netty.NegotiationType;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the gRPC channel of an endpoint from the connection options. A new channel doesn't connect yet. Thread-safe.
+ */
+final class ConnectionFactory {
+    private final ConnectionOptions options;
+    private final TransportMetrics metrics;
+    private final EventLoopGroup eventLoops;
+    private @Nullable ReloadingSslContext tls;
+
+    /** @throws IllegalArgumentException if the TLS files can't be used */
+    ConnectionFactory(ConnectionOptions options, EventLoopGroup eventLoops, TransportMetrics metrics) {
+        this.options = options;
+        this.metrics = metrics;
+        this.eventLoops = eventLoops;
+        this.tls = options.tls().map(ReloadingSslContext::new).orElse(null);
+    }
+
+    GrpcConnection create(Endpoint endpoint) {
+        long timeoutNanos = options.connectTimeout().toNanos();
+        NettyChannelBuilder builder = channelBuilder(endpoint)
+                .eventLoopGroup(eventLoops)
+                .directExecutor()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(options.connectTimeout()))
+                .maxInboundMessageSize(options.messageLimits().maxReceiveBytes())
+                .disableRetry();
+        metrics.countConnections(builder);
+        Duration keepAliveTime = options.keepAlive().time();
+        if (!keepAliveTime.isZero()) {
+            builder.keepAliveTime(keepAliveTime.toNanos(), TimeUnit.NANOSECONDS)
+                    .keepAliveTimeout(options.keepAlive().timeout().toNanos(), TimeUnit.NANOSECONDS);
+        }
+        if (usesTls(endpoint)) {
+            builder.negotiationType(NegotiationType.TLS).sslContext(tls());
+            options.tls().flatMap(ClientTls::serverName).ifPresent(builder::overrideAuthority);
+        } else {
+            builder.negotiationType(NegotiationType.PLAINTEXT);
+        }
+        return new GrpcConnection(endpoint, builder.build(), timeoutNanos);
+    }
+
+    TransportMetrics metrics() {
+        return metrics;
+    }
+
+    private static int millis(Duration timeout) {
+        return (int) Math.min(Math.max(1, timeout.toMillis()), Integer.MAX_VALUE);
+    }
+
+    /** A numeric address bypasses gRPC's name resolvers, of which the application may have installed others. */
+    private static NettyChannelBuilder channelBuilder(Endpoint endpoint) {
+        Optional<Path> path = endpoint.path();
+        if (path.isPresent()) {
+            return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(path.get()))
+                    .overrideAuthority("localhost")
+                    .channelType(NioDomainSocketChannel.class);
+        }
+        NettyChannelBuilder builder = isSingleAddress(endpoint)
+                ? NettyChannelBuilder.forAddress(new InetSocketAddress(endpoint.host(), endpoint.port()))
+                : NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+                        .defaultLoadBalancingPolicy(HappyEyeballsLoadBalancer.register());
+        return builder.overrideAuthority(endpoint.address()).channelType(NioSocketChannel.class);
+    }
+
+    /**
+     * Whether the endpoint is a numeric address or a socket path, and not a name that may stand for several servers.
+     */
+    static boolean isSingleAddress(Endpoint endpoint) {
+        String host = endpoint.host();
+        return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
+    }
+
+    boolean usesTls(Endpoint endpoint) {
+        return switch (endpoint.scheme()) {
+            case NONE -> options.tls().isPresent();
+            case HTTPS, UNIXS -> true;
+            case HTTP, UNIX -> false;
+        };
+    }
+
+    private synchronized ReloadingSslContext tls() {
+        if (tls == null) {
+            tls = new ReloadingSslContext(new ClientTls(Optional.empty(), Optional.empty(), Optional.empty()));
+        }
+        return tls;
+    }
+
+    /** Describes why changed TLS files couldn't be loaded; empty if there is no problem. */
+    synchronized String tlsReloadFailure() {
+        return tls == null ? "" : tls.reloadFailure();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.pharos.client.internal.channel;
+import java.util.function.Supplier;
+import dev.pharos.wire.internal.tls.ClientTls;
+
+import dev.pharos.client.model.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The endpoints of the cluster and how to connect to them.
+ *
+ * @param endpoints at least one
+ * @param tls for endpoints without a scheme and with {@code https}; the latter use the defaults if this is empty
+ * @param connectTimeout for one connection attempt, a login, and a member's health check
+ * @param failbackInterval after which time, varied by up to 50 %, the client tries to return to its preferred member
+ * @param autoSyncInterval how often the endpoints are updated from the cluster's member list; empty for never
+ */
+public record ConnectionOptions(
+        List<Endpoint> endpoints,
+        Optional<ClientTls> tls,
+        Optional<Login> login,
+        Duration connectTimeout,
+        KeepAlive keepAlive,
+        MessageLimits messageLimits,
+        Duration failbackInterval,
+        Optional<Duration> autoSyncInterval) {
+    /**
+     * How the client gets its token.
+     *
+     * @param user empty if the secret is the token itself
+     * @param secrets gives the token, or the passwords to try; throws an {@link IllegalArgumentException} if it can't
+     * @param isRenewable whether there may be a better token after a server has rejected one
+     */
+    public record Login(Optional<String> user, Supplier<List<String>> secrets, boolean isRenewable) {}
+
+    /** HTTP/2 pings: their interval, and how long to wait for an answer. A zero interval disables them. */
+    public record KeepAlive(Duration time, Duration timeout) {
+        private static final KeepAlive DISABLED = new KeepAlive(Duration.ZERO, Duration.ZERO);
+
+        /** Returns the setting without pings. */
+        public static KeepAlive disabled() {
+            return DISABLED;
+        }
+    }
+
+    /** Limits the size of single messages. */
+    public record MessageLimits(int maxSendBytes, int maxReceiveBytes) {
+        private static final MessageLimits DEFAULT = new MessageLimits(2 << 20, Integer.MAX_VALUE);
+
+        /** Returns limits of 2 MiB for requests and none for responses. */
+        public static MessageLimits defaults() {
+            return DEFAULT;
+        }
+
+        public MessageLimits {
+            if (maxSendBytes <= 0 || maxReceiveBytes <= 0) {
+                throw new IllegalArgumentException(
+                        "message limits must be positive: " + maxSendBytes + ", " + maxReceiveBytes);
+            }
+        }
+    }
+
+    public ConnectionOptions {
+        endpoints = List.copyOf(endpoints);
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("no endpoint is given");
+        }
+    }
+
+    /** Returns the same options for a single endpoint. */
+    ConnectionOptions withEndpoint(Endpoint endpoint) {
+        return new ConnectionOptions(
+                List.of(endpoint),
+                tls,
+                login, connectTimeout,
+                keepAlive,
+                messageLimits,
+                failbackInterval,
+                Optional.empty());
+    }
+}

@@ -1,0 +1,54 @@
+package dev.pharos.client.internal.channel;
+
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.RetryPolicy;
+import io.grpc.Status;
+import java.util.Optional;
+
+/** Says whether a failed attempt may have been applied, and whether a retry can succeed. */
+enum FailureKind {
+    /** Not applied; another member, or the same one soon, can serve the request. */
+    RETRYABLE,
+    /** Not applied; every member would reject the request. */
+    REJECTED,
+    /** The request may or may not have been applied. */
+    UNKNOWN_OUTCOME;
+
+    private static final String STREAM_RESET = "RST_STREAM";
+
+    /**
+     * Reports a stream that the server reset as {@code UNAVAILABLE}, like a broken connection. Servers that shut down
+     * and some proxies reset streams, and gRPC reports that as {@code CANCELLED}, as if the client had cancelled the
+     * call.
+     */
+    static Status resetToUnavailable(Status status) {
+        String text = status.getDescription();
+        boolean isReset = status.getCode() == Status.Code.CANCELLED && text != null && text.contains(STREAM_RESET);
+        return isReset ? Status.UNAVAILABLE.withDescription(text) : status;
+    }
+
+    static FailureKind of(Status failure, boolean mayHaveArrived) {
+        // A proxy may also say that it hasn't sent the request.
+        if ((!mayHaveArrived && failure.getCode() == Status.Code.UNAVAILABLE) || RetryPolicy.ONCE.retries(failure)) {
+            return RETRYABLE;
+        }
+        Optional<EtcdError> error = EtcdError.withMessage(failure.getDescription());
+        return error.isPresent() ? of(error.get(), failure.getCode()) : of(failure.getCode());
+    }
+
+    private static FailureKind of(EtcdError error, Status.Code code) {
+        return switch (error) {
+            case NO_LEADER, PROPOSAL_DROPPED, NOT_SUPPORTED_FOR_LEARNER -> RETRYABLE;
+            case UNHEALTHY, TOO_MANY_REQUESTS, NOT_ENOUGH_STARTED_MEMBERS -> REJECTED;
+            default -> of(code);
+        };
+    }
+
+    /** A server that returns an error of its own has not applied the request, unless it timed out itself. */
+    private static FailureKind of(Status.Code code) {
+        return switch (code) {
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL -> UNKNOWN_OUTCOME;
+            default -> REJECTED;
+        };
+    }
+}

@@ -1,0 +1,156 @@
+package dev.pharos.client.internal.channel;
+
+import dev.pharos.client.internal.failover.MemberConnection;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.model.ErrorHints;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A {@link MemberConnection} over a gRPC channel to one endpoint. Thread-safe. */
+final class GrpcConnection implements MemberConnection {
+    private static final long DIAGNOSIS_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long LONG_AGO_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final String NO_ANSWER = "no answer";
+
+    private final Endpoint endpoint;
+    private final ManagedChannel channel;
+    private final long timeoutNanos;
+
+    private volatile Object connectionId = new Object();
+    private volatile long connectStartedAt = System.nanoTime();
+    private volatile long lastServedAt = System.nanoTime() - LONG_AGO_NANOS;
+    private volatile boolean isUnresponsive;
+
+    private volatile String lastFailure = NO_ANSWER;
+
+    /** @param timeoutNanos for a connection attempt and for a health check */
+    GrpcConnection(Endpoint endpoint, ManagedChannel channel, long timeoutNanos) {
+        this.endpoint = endpoint;
+        this.channel = channel;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    @Override
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    ManagedChannel channel() {
+        return channel;
+    }
+
+    @Override
+    public boolean isConnected() {
+        return channel.getState(false) == ConnectivityState.READY;
+    }
+
+    @Override
+    public Object connectionId() {
+        return connectionId;
+    }
+
+    @Override
+    public long lastServedAt() {
+        return lastServedAt;
+    }
+
+    /** Called when the member answered a request that requires a leader. */
+    void markServed() {
+        lastServedAt = System.nanoTime();
+    }
+
+    @Override
+    public void connect(ConnectListener connectListener) {
+        if (connectListener.isCancelled()) {
+            return;
+        }
+        ConnectivityState state = channel.getState(true);
+        switch (state) {
+            case IDLE -> connectStartedAt = System.nanoTime();
+            case CONNECTING, SHUTDOWN -> {}
+            case READY -> connectListener.onConnected();
+            case TRANSIENT_FAILURE -> connectListener.onFailed();
+        }
+        if (state != ConnectivityState.SHUTDOWN) {
+            channel.notifyWhenStateChanged(state, () -> connect(connectListener));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> checkHealth() {
+        return QuorumHealthCheck.run(channel, timeoutNanos).thenApply(this::recordHealthCheck);
+    }
+
+    private boolean recordHealthCheck(Status status) {
+        isUnresponsive = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+        recordFailure(status);
+        return QuorumHealthCheck.isHealthy(status);
+    }
+
+    /** Remembers why the member doesn't serve. */
+    void recordFailure(Status failure) {
+        lastFailure = failure.getCode() == Status.Code.DEADLINE_EXCEEDED
+                ? NO_ANSWER
+                : ErrorHints.describeConnectionFailure(failure);
+    }
+
+    @Override
+    public void retryNow() {
+        switch (channel.getState(false)) {
+            case TRANSIENT_FAILURE -> channel.resetConnectBackoff();
+            case CONNECTING -> {
+                if (System.nanoTime() - connectStartedAt > timeoutNanos) {
+                    reconnect();
+                }
+            }
+            case READY -> {
+                // A name can stand for several members, and a new connection may reach another one.
+                if (isUnresponsive || !ConnectionFactory.isSingleAddress(endpoint)) {
+                    reconnect();
+                }
+            }
+            case IDLE, SHUTDOWN -> {}
+        }
+    }
+
+    /**
+     * Replaces a connection that no longer delivers anything, unless that has happened already. The new one may lead to
+     * the same member.
+     */
+    void replaceIfCurrent(Object unresponsiveId) {
+        if (connectionId == unresponsiveId) {
+            reconnect();
+        }
+    }
+
+    /**
+     * Opens a new TCP connection. After a network outage an old one can stay silent for minutes, because TCP backs off
+     * exponentially.
+     */
+    private void reconnect() {
+        connectStartedAt = System.nanoTime();
+        connectionId = new Object();
+        channel.enterIdle();
+    }
+
+    /** Describes why the endpoint doesn't serve. While the channel backs off, only a new call can tell the reason. */
+    CompletableFuture<String> describeFailure() {
+        if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+            return CompletableFuture.completedFuture(lastFailure);
+        }
+        return QuorumHealthCheck.run(channel, DIAGNOSIS_TIMEOUT_NANOS).thenApply(ErrorHints::describeConnectionFailure);
+    }
+
+    @Override
+    public void shutdown() {
+        channel.shutdown();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}

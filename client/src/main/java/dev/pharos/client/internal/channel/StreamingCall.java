@@ -1,0 +1,297 @@
+package dev.pharos.client.internal.channel;
+
+import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
+import dev.pharos.client.internal.failover.ResponseTimer;
+import dev.pharos.client.internal.failover.TrackedCall;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC stream that can be used before it is connected. Operations are buffered until the first response arrives: they
+ * are applied when there is a connection, and once more if the server asks for a new auth token first. Callers must
+ * keep that buffer small.
+ *
+ * <p>A stream is never moved to another member. It fails as if the connection had broken; its owner then opens a new
+ * one, which goes to the active member. Thread-safe.
+ */
+// The ignored futures belong to scheduled tasks and to the last stages of chains.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcConnection> {
+    private static final String WATCH = "etcdserverpb.Watch/Watch";
+    private static final String LEASE_KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
+
+    private final ClusterChannel channel;
+    private final MethodDescriptor<Q, A> method;
+    private final StreamListener<A> listener;
+    private final LeaderRequirement leaderRequirement;
+    private final ResponseTimer timer = new ResponseTimer();
+    private final Queue<Consumer<ClientCall<Q, A>>> bufferedOperations = new ArrayDeque<>();
+
+    private CompletableFuture<AuthenticatedConnection> acquisition = new CompletableFuture<>();
+    private @Nullable ClientCall<Q, A> call;
+    private @Nullable GrpcConnection connection;
+
+    /** The connection that the stream runs on, even if the member has a newer one by now. */
+    private @Nullable Object connectionId;
+
+    private volatile boolean hasResponse;
+    private boolean tokenRenewed;
+    private boolean ended;
+
+    StreamingCall(
+            ClusterChannel channel,
+            MethodDescriptor<Q, A> method,
+            StreamListener<A> listener,
+            LeaderRequirement leaderRequirement) {
+        this.channel = channel;
+        this.method = method;
+        this.listener = listener;
+        this.leaderRequirement = leaderRequirement;
+    }
+
+    void start() {
+        CompletableFuture<AuthenticatedConnection> pending = channel.acquireConnection(method, leaderRequirement);
+        synchronized (this) {
+            acquisition = pending;
+            if (ended) {
+                pending.cancel(false);
+            }
+        }
+        pending.whenComplete((acquired, failure) -> {
+            if (acquired != null) {
+                if (start(acquired)) {
+                    listener.onStart();
+                }
+            } else if (failure != null) {
+                onAcquisitionFailed(CompletionCause.of(failure));
+            }
+        });
+    }
+
+    /** Returns false if the stream was closed in the meantime. */
+    private synchronized boolean start(AuthenticatedConnection acquired) {
+        if (ended) {
+            return false;
+        }
+        Object usedId = acquired.connection().connectionId();
+        ClientCall<Q, A> started = acquired.connection().channel().newCall(method, CallOptions.DEFAULT);
+        started.start(new ResponseListener(acquired), ClusterChannel.headers(acquired.token(), leaderRequirement));
+        call = started;
+        connection = acquired.connection();
+        connectionId = usedId;
+        bufferedOperations.forEach(action -> action.accept(started));
+        if (!bufferedOperations.isEmpty()) {
+            channel.activeEndpoint().onRequestSent(this, usedId);
+        }
+        return true;
+    }
+
+    private void onAcquisitionFailed(Throwable failure) {
+        end(Optional.of(
+                failure instanceof CallFailedException known
+                        ? known
+                        : CallFailedException.of(Status.fromThrowable(failure), Outcome.NOT_APPLIED)));
+    }
+
+    private void end(Optional<CallFailedException> failure) {
+        ClientCall<Q, A> activeCall;
+        CompletableFuture<AuthenticatedConnection> pending;
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            bufferedOperations.clear();
+            activeCall = call;
+            pending = acquisition;
+        }
+        pending.cancel(false);
+        timer.stop();
+        if (activeCall != null) {
+            activeCall.cancel("the stream was closed", null);
+        }
+        channel.activeEndpoint().untrack(this);
+        channel.transportMetrics().streamClosed();
+        listener.onEnd(failure);
+    }
+
+    private void end(Status status) {
+        end(Optional.of(failure(status, "")));
+    }
+
+    /** Only lease renewals change anything; all other streams just read. */
+    private CallFailedException failure(Status status, String explanation) {
+        boolean mayBeApplied = method.getFullMethodName().equals(LEASE_KEEP_ALIVE);
+        return CallFailedException.of(status, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, explanation);
+    }
+
+    private synchronized void execute(Consumer<ClientCall<Q, A>> action) {
+        if (ended) {
+            return;
+        }
+        if (!hasResponse) {
+            bufferedOperations.add(action);
+        }
+        if (call != null) {
+            action.accept(call);
+        }
+    }
+
+    @Override
+    public void send(Q request) {
+        execute(activeCall -> activeCall.sendMessage(request));
+        Object usedConnection = currentConnectionId();
+        if (usedConnection != null && timer.isStopped()) {
+            channel.activeEndpoint().onRequestSent(this, usedConnection);
+        }
+    }
+
+    private synchronized @Nullable Object currentConnectionId() {
+        return ended ? null : connectionId;
+    }
+
+    @Override
+    public void halfClose() {
+        execute(ClientCall::halfClose);
+    }
+
+    @Override
+    public void request(int messages) {
+        execute(activeCall -> activeCall.request(messages));
+    }
+
+    @Override
+    public void close() {
+        end(Status.CANCELLED.withDescription(EtcdError.CONTEXT_CANCELED.message()));
+    }
+
+    @Override
+    public void failOver() {
+        GrpcConnection usedConnection = connection;
+        Object unresponsiveId = currentConnectionId();
+        if (usedConnection != null && unresponsiveId != null) {
+            usedConnection.replaceIfCurrent(unresponsiveId);
+            channel.failOver(usedConnection, Status.DEADLINE_EXCEEDED);
+        }
+        close();
+    }
+
+    @Override
+    public ResponseTimer timer() {
+        return timer;
+    }
+
+    /** A stream that needs no leader, such as a long snapshot, continues where it is. */
+    @Override
+    public void moveTo(GrpcConnection member) {
+        timer.stop();
+        if (leaderRequirement == LeaderRequirement.REQUIRED) {
+            end(Status.UNAVAILABLE.withDescription("the member is unresponsive, but " + member.endpoint() + " serves"));
+        }
+    }
+
+    /**
+     * Moves only watches, which make up most of the load on a member. Lease renewals stay, since moving them would cost
+     * time.
+     */
+    @Override
+    public void onActiveEndpointChanged(GrpcConnection active) {
+        Object usedId = currentConnectionId();
+        if (method.getFullMethodName().equals(WATCH) && usedId != null && usedId != active.connectionId()) {
+            end(Status.UNAVAILABLE.withDescription("the active member is now " + active.endpoint()));
+        }
+    }
+
+    @Override
+    public void abort() {
+        close();
+    }
+
+    private synchronized void markAnswered() {
+        hasResponse = true;
+        bufferedOperations.clear();
+    }
+
+    /** Whether the server rejected only the token, before any response, and a new token can be obtained. */
+    private synchronized boolean mayRestartWithNewToken(CallFailedException failure, AuthenticatedConnection rejected) {
+        boolean restart = !ended
+                && !hasResponse
+                && !tokenRenewed
+                && failure.error().filter(EtcdError::wantsNewToken).isPresent()
+                && channel.authTokens().invalidate(rejected.token());
+        tokenRenewed |= restart;
+        call = restart ? null : call;
+        return restart;
+    }
+
+    /** Receives the responses of the gRPC call. */
+    private final class ResponseListener extends ClientCall.Listener<A> {
+        private final AuthenticatedConnection acquired;
+
+        ResponseListener(AuthenticatedConnection acquired) {
+            this.acquired = acquired;
+        }
+
+        @Override
+        public void onMessage(A message) {
+            timer.stop();
+            if (!hasResponse) {
+                markAnswered();
+            }
+            if (method.getFullMethodName().equals(WATCH) && isTokenExpired((WatchResponse) message)) {
+                end(Status.UNAVAILABLE.withDescription("the auth token has expired"));
+            } else {
+                acquired.token().markAccepted();
+                listener.onMessage(message);
+            }
+        }
+
+        /**
+         * Whether a watch was cancelled because the stream's token has expired. Servers check the token for each new
+         * watch, but a stream keeps its token. A token that was never accepted would be rejected again.
+         */
+        private boolean isTokenExpired(WatchResponse response) {
+            String reason = response.getCanceled() ? response.getCancelReason() : "";
+            int text = reason.indexOf("etcdserver: ");
+            return text >= 0
+                    && EtcdError.withMessage(reason.substring(text))
+                            .filter(EtcdError::wantsNewToken)
+                            .isPresent()
+                    && acquired.token().wasAccepted()
+                    && channel.authTokens().invalidate(acquired.token());
+        }
+
+        @Override
+        public void onClose(Status end, Metadata trailers) {
+            Status status = FailureKind.resetToUnavailable(end);
+            if (status.isOk()) {
+                end(Optional.empty());
+                return;
+            }
+            CallFailedException failure = failure(status, ErrorExplanation.find(end, trailers));
+            if (mayRestartWithNewToken(failure, acquired)) {
+                StreamingCall.this.start();
+                return;
+            }
+            if (status.getCode() == Status.Code.UNAVAILABLE) {
+                channel.failOver(acquired.connection(), status);
+            }
+            end(Optional.of(failure));
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package dev.pharos.client.internal.channel;
+
+import com.google.protobuf.MessageLite;
+import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
+import dev.pharos.client.internal.failover.FailoverContext;
+import dev.pharos.client.internal.failover.ResponseTimer;
+import dev.pharos.client.internal.failover.TrackedCall;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.internal.ExponentialBackoff;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A unary call, which may take several attempts.
+ *
+ * <pre>
+ *   acquire connection --&gt; attempt --response, rejection, unknown outcome--&gt; done
+ *       ^                    |
+ *       +--------------------+  retry after a failure; or a read is late and another member serves:
+ *                               then the earlier attempt may still deliver the response
+ * </pre>
+ *
+ * Only one attempt at a time changes the fields.
+ */
+// The ignored futures belong to scheduled tasks and to the last stages of chains.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
+    /** Each change of users or roles outdates all JWTs, and administrators often make several in a row. */
+    private static final int MAX_TOKEN_RENEWALS = 5;
+
+    private final ClusterChannel channel;
+    private final RpcRequest<Q, A> request;
+    private final LeaderRequirement leaderRequirement;
+    private final Deadline deadline;
+    private final ExponentialBackoff backoff = FailoverContext.newBackoff();
+    private final ResponseTimer timer = new ResponseTimer();
+    private final CompletableFuture<A> answer = new CompletableFuture<>();
+
+    /** The attempt whose failure counts; null while the next one is being prepared. */
+    private volatile @Nullable Attempt latest;
+
+    /** Whether an earlier attempt may have been applied. */
+    private volatile boolean mayBeApplied;
+
+    private volatile boolean isStopped;
+    private int tokenRenewals;
+
+    UnaryCall(ClusterChannel channel, RpcRequest<Q, A> request) {
+        this.channel = channel;
+        this.request = request;
+        this.leaderRequirement = RpcSemantics.leaderRequirementOf(request);
+        this.deadline = Deadline.after(request.timeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    CompletableFuture<A> answer() {
+        return answer;
+    }
+
+    void start() {
+        int bytes = request.request() instanceof MessageLite message ? message.getSerializedSize() : 0;
+        if (bytes > channel.maxSendBytes()) {
+            String text = "trying to send message larger than max (" + bytes + " vs. " + channel.maxSendBytes() + ")";
+            fail(CallFailedException.of(Status.RESOURCE_EXHAUSTED.withDescription(text), Outcome.NOT_APPLIED));
+            return;
+        }
+        Future<?> deadlineTimer = deadline.runOnExpiration(this::onDeadline, channel.eventLoop());
+        answer.whenComplete((done, failure) -> {
+            deadlineTimer.cancel(false);
+            timer.stop();
+        });
+        startAttempt();
+    }
+
+    private void startAttempt() {
+        CompletableFuture<AuthenticatedConnection> acquisition =
+                channel.acquireConnection(request.method(), leaderRequirement);
+        if (!acquisition.isDone()) {
+            answer.whenComplete((done, failure) -> acquisition.cancel(false));
+        }
+        acquisition.whenComplete((acquired, failure) -> {
+            if (acquired != null) {
+                send(acquired);
+            } else if (failure != null) {
+                fail(CompletionCause.of(failure));
+            }
+        });
+    }
+
+    private void send(AuthenticatedConnection target) {
+        Attempt next = new Attempt(target);
+        if (!answer.isDone() && registerAttempt(next)) {
+            channel.activeEndpoint().onRequestSent(this, target.connection().connectionId());
+            next.start();
+        }
+    }
+
+    private void onAttemptFailed(Attempt failed, Status status) {
+        if (failed != latest || isStopped || answer.isDone()) {
+            return;
+        }
+        FailureKind kind = FailureKind.of(status, failed.tracer.mayHaveArrived(status));
+        boolean needsNewToken = EtcdError.withMessage(status.getDescription())
+                .filter(EtcdError::wantsNewToken)
+                .isPresent();
+        int maxRenewals =
+                EtcdError.AUTH_OLD_REVISION.message().equals(status.getDescription()) ? MAX_TOKEN_RENEWALS : 1;
+        if (needsNewToken && tokenRenewals < maxRenewals && channel.authTokens().invalidate(failed.target.token())) {
+            tokenRenewals++;
+            latest = null;
+            startAttempt();
+        } else if (canRetry(status, kind)) {
+            mayBeApplied = mayBeApplied || kind == FailureKind.UNKNOWN_OUTCOME;
+            channel.failOver(failed.target.connection(), status);
+            channel.transportMetrics().recordRetry();
+            latest = null;
+            long delayMillis = backoff.nextMillisWithJitter(ClusterChannel.RANDOM);
+            channel.eventLoop().schedule(this::startAttempt, delayMillis, TimeUnit.MILLISECONDS);
+        } else {
+            end(failed, status, kind);
+        }
+    }
+
+    private boolean canRetry(Status status, FailureKind kind) {
+        boolean isSafe = kind == FailureKind.RETRYABLE
+                || (request.retryPolicy() == RetryPolicy.REPEATABLE && RetryPolicy.REPEATABLE.retries(status));
+        // With a single endpoint there is no other member to ask, and a learner stays a learner.
+        boolean isOnlyLearner = status.getCode() == Status.Code.FAILED_PRECONDITION
+                && channel.endpoints().size() == 1;
+        return isSafe && !isOnlyLearner && !deadline.isExpired();
+    }
+
+    private void end(Attempt failed, Status status, FailureKind kind) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED && deadline.isExpired()) {
+            onDeadline();
+            return;
+        }
+        if (kind == FailureKind.UNKNOWN_OUTCOME) {
+            channel.failOver(failed.target.connection(), status);
+        }
+        fail(CallFailedException.of(status, outcome(kind == FailureKind.UNKNOWN_OUTCOME), failed.explanation));
+    }
+
+    private Outcome outcome(boolean lastMayBeApplied) {
+        return (mayBeApplied || lastMayBeApplied) && !RpcSemantics.isRead(request)
+                ? Outcome.UNKNOWN
+                : Outcome.NOT_APPLIED;
+    }
+
+    /**
+     * Prevents further attempts and returns the final outcome. The timer, gRPC's deadline and the closing of the client
+     * may all call this at the same time.
+     */
+    private Outcome stop() {
+        Attempt running;
+        synchronized (this) {
+            isStopped = true;
+            running = latest;
+        }
+        if (running != null) {
+            // Cancel first, then look: otherwise the request could be sent in between.
+            running.cancel();
+            if (running.tracer.mayHaveArrived(Status.CANCELLED)) {
+                mayBeApplied = true;
+            }
+        }
+        return outcome(false);
+    }
+
+    private synchronized boolean registerAttempt(Attempt next) {
+        if (isStopped) {
+            return false;
+        }
+        latest = next;
+        return true;
+    }
+
+    private void onDeadline() {
+        if (!answer.isDone()) {
+            Outcome outcome = stop();
+            channel.describeEndpointFailures()
+                    .thenAccept(endpointFailures ->
+                            fail(CallFailedException.timeout(outcome, request.timeout(), endpointFailures)));
+        }
+    }
+
+    private void fail(Throwable failure) {
+        answer.completeExceptionally(
+                failure instanceof CallFailedException known ? known.withContext(channel.describe(request)) : failure);
+    }
+
+    @Override
+    public ResponseTimer timer() {
+        return timer;
+    }
+
+    @Override
+    public void moveTo(GrpcConnection member) {
+        timer.stop();
+        if (request.retryPolicy() == RetryPolicy.REPEATABLE && !answer.isDone()) {
+            mayBeApplied = true;
+            channel.transportMetrics().recordRetry();
+            latest = null;
+            startAttempt();
+        }
+    }
+
+    @Override
+    public void onActiveEndpointChanged(GrpcConnection active) {
+        // A unary call ends soon.
+    }
+
+    @Override
+    public void abort() {
+        if (!answer.isDone()) {
+            fail(CallFailedException.clientClosed(stop()));
+        }
+    }
+
+    /** Receives the response of one attempt. */
+    private final class Attempt extends ClientCall.Listener<A> {
+        private final AuthenticatedConnection target;
+        private final SendTracer tracer = new SendTracer();
+        private final ClientCall<Q, A> call;
+        private boolean isStarted;
+        private volatile boolean isEnded;
+        private @Nullable A received;
+        private String explanation = "";
+
+        Attempt(AuthenticatedConnection target) {
+            this.target = target;
+            CallOptions options = CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(tracer);
+            this.call = target.connection().channel().newCall(request.method(), options);
+        }
+
+        /** Synchronized, so that the call can't be cancelled while it is being started. */
+        synchronized void start() {
+            if (isEnded) {
+                return;
+            }
+            isStarted = true;
+            call.start(this, ClusterChannel.headers(target.token(), leaderRequirement));
+            call.request(2);
+            call.sendMessage(request.request());
+            call.halfClose();
+            answer.whenComplete((done, failure) -> cancel());
+        }
+
+        synchronized void cancel() {
+            boolean isRunning = isStarted && !isEnded;
+            isEnded = true;
+            if (isRunning) {
+                call.cancel("the call has ended", null);
+            }
+        }
+
+        @Override
+        public void onMessage(A message) {
+            received = message;
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            isEnded = true;
+            A message = received;
+            if (!status.isOk()) {
+                explanation = ErrorExplanation.find(status, trailers);
+                onAttemptFailed(this, FailureKind.resetToUnavailable(status));
+            } else if (message == null) {
+                String text = "the server sent no response message";
+                fail(CallFailedException.of(Status.INTERNAL.withDescription(text), outcome(true)));
+            } else {
+                target.token().markAccepted();
+                if (leaderRequirement == LeaderRequirement.REQUIRED) {
+                    target.connection().markServed();
+                }
+                answer.complete(message);
+            }
+        }
+    }
+}

@@ -1,0 +1,288 @@
+package dev.pharos.client.internal.failover;
+
+import dev.pharos.client.internal.failover.EndpointSearch.Requirement;
+import dev.pharos.client.model.Endpoint;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster member that calls currently go to. The client stays with it while it serves, and fails over only to a
+ * member that has just passed a health check, which requires a leader. So calls don't move during a leader election,
+ * and they don't hang on a member that is suspended, unreachable or partitioned from the others.
+ *
+ * <p>Any thread may ask for a member. Fields that are neither final nor atomic belong to the scheduler's thread.
+ */
+// The ignored futures belong to scheduled tasks and to the last stages of chains.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ActiveEndpoint<M extends MemberConnection> implements AutoCloseable {
+    private static final long FAILBACK_TIMEOUT_SECONDS = 2;
+
+    private static final long OUTAGE_SECONDS = 5;
+    private static final long OUTAGE_REPORT_INTERVAL_SECONDS = 60;
+
+    /** A caller that waits for a member. */
+    private static final class PendingRequest<M> {
+        private final CompletableFuture<M> member = new CompletableFuture<>();
+        private final Requirement requirement;
+
+        PendingRequest(Requirement requirement) {
+            this.requirement = requirement;
+        }
+    }
+
+    private final RankedEndpoints<M> endpoints;
+    private final FailoverContext context;
+    private final Runnable onOutage;
+    private final StallDetector<M> detector;
+    private final AtomicReference<@Nullable M> activeMember = new AtomicReference<>();
+
+    /** An entry is removed when its future completes or is cancelled. */
+    private final Set<PendingRequest<M>> pendingRequests = new LinkedHashSet<>();
+
+    /** The active member, or the previous one while there is none. */
+    private @Nullable M lastActive;
+
+    private @Nullable EndpointSearch<M> search;
+    private boolean isStallSuspected;
+    private boolean isFailbackScheduled;
+
+    /** A check is scheduled, or an outage was reported recently. */
+    private boolean isOutageCheckScheduled;
+
+    /** @param onOutage called when no member has been found for some seconds, at most about once a minute */
+    public ActiveEndpoint(RankedEndpoints<M> endpoints, FailoverContext context, Runnable onOutage) {
+        this.endpoints = endpoints;
+        this.context = context;
+        this.onOutage = onOutage;
+        this.detector = new StallDetector<>(context, new StallHandler());
+    }
+
+    /** Finds a member that serves, as far as is known. Searches until the future is cancelled. */
+    public CompletableFuture<M> findServing() {
+        return find(Requirement.SERVING);
+    }
+
+    /** Finds a member that is reachable, even if it has no leader. Searches until the future is cancelled. */
+    public CompletableFuture<M> findConnected() {
+        return find(Requirement.CONNECTED);
+    }
+
+    private CompletableFuture<M> find(Requirement requirement) {
+        M current = activeMember.get();
+        if (current != null && current.isConnected()) {
+            return CompletableFuture.completedFuture(current);
+        }
+        PendingRequest<M> pendingRequest = new PendingRequest<>(requirement);
+        context.scheduler().execute(() -> enqueue(pendingRequest));
+        return pendingRequest.member;
+    }
+
+    private void enqueue(PendingRequest<M> pendingRequest) {
+        Optional<M> connected = pendingRequest.requirement == Requirement.SERVING
+                ? Optional.empty()
+                : endpoints.members().stream()
+                        .filter(MemberConnection::isConnected)
+                        .findFirst();
+        if (connected.isPresent()) {
+            pendingRequest.member.complete(connected.get());
+            return;
+        }
+        pendingRequests.add(pendingRequest);
+        pendingRequest.member.whenComplete(
+                (found, failure) -> context.scheduler().execute(() -> {
+                    pendingRequests.remove(pendingRequest);
+                    endSearchIfIdle();
+                }));
+        search();
+    }
+
+    /**
+     * Called when calls to the member fail or it has no leader. The next calls wait for a member that passes a health
+     * check.
+     */
+    public void markFailed(M member) {
+        activeMember.compareAndSet(member, null);
+    }
+
+    /** Registers a call, which is then told about failovers. */
+    public void track(TrackedCall<M> call) {
+        detector.track(call);
+    }
+
+    public void untrack(TrackedCall<M> call) {
+        detector.untrack(call);
+    }
+
+    /** Called when a call has sent a request on this connection and waits for the response. */
+    public void onRequestSent(TrackedCall<M> call, Object connectionId) {
+        detector.onRequestSent(call, connectionId);
+    }
+
+    private void search() {
+        if (search == null) {
+            // On the first connection the waiting call itself serves as the health check.
+            Requirement requirement = lastActive == null ? Requirement.CONNECTED : Requirement.SERVING;
+            search =
+                    new EndpointSearch<>(endpoints.startingWith(lastActive), requirement, new SearchHandler(), context);
+            search.start();
+            scheduleOutageCheck();
+        }
+    }
+
+    private void scheduleOutageCheck() {
+        if (!isOutageCheckScheduled) {
+            isOutageCheckScheduled = true;
+            context.scheduler().schedule(this::checkOutage, OUTAGE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void checkOutage() {
+        M current = activeMember.get();
+        if (current != null && current.isConnected()) {
+            isOutageCheckScheduled = false;
+        } else {
+            onOutage.run();
+            context.scheduler()
+                    .schedule(() -> isOutageCheckScheduled = false, OUTAGE_REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void endSearchIfIdle() {
+        EndpointSearch<M> current = search;
+        if (current != null && pendingRequests.isEmpty() && !isStallSuspected) {
+            search = null;
+            current.end();
+        }
+    }
+
+    private void completeRequests(M member, Requirement requirement) {
+        List<PendingRequest<M>> granted = pendingRequests.stream()
+                .filter(pendingRequest ->
+                        requirement == Requirement.SERVING || pendingRequest.requirement == Requirement.CONNECTED)
+                .toList();
+        granted.forEach(pendingRequest -> pendingRequest.member.complete(member));
+    }
+
+    private void activate(M found) {
+        M previous = lastActive;
+        lastActive = found;
+        activeMember.set(found);
+        if (previous != null && previous != found) {
+            System.getLogger(ActiveEndpoint.class.getName())
+                    .log(Level.DEBUG, "failed over from {0} to {1}", previous.endpoint(), found.endpoint());
+        }
+        detector.onMemberServing(found);
+        detector.onActiveEndpointChanged(found);
+        completeRequests(found, Requirement.SERVING);
+        scheduleFailback();
+    }
+
+    private void scheduleFailback() {
+        if (!isFailbackScheduled && !endpoints.preferredOver(lastActive).isEmpty()) {
+            isFailbackScheduled = true;
+            long intervalMillis = context.failbackInterval().toMillis();
+            long delayMillis = intervalMillis / 2 + context.random().nextLong(intervalMillis + 1);
+            context.scheduler().schedule(this::tryFailback, delayMillis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /**
+     * Checks whether a preferred member is back. If none is better than the active one, streams that are still
+     * elsewhere move to the active one.
+     */
+    private void tryFailback() {
+        isFailbackScheduled = false;
+        List<M> preferred = endpoints.preferredOver(lastActive);
+        M current = activeMember.get();
+        if (preferred.isEmpty() && current != null) {
+            detector.onActiveEndpointChanged(current);
+        }
+        EndpointSearch<M> failbackSearch =
+                new EndpointSearch<>(preferred, Requirement.SERVING, new FailbackHandler(), context);
+        failbackSearch.start();
+        context.scheduler()
+                .schedule(
+                        () -> {
+                            failbackSearch.end();
+                            scheduleFailback();
+                        },
+                        FAILBACK_TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    public List<M> members() {
+        return endpoints.members();
+    }
+
+    /** Replaces the known members. The configured endpoints remain as a fallback. Calls move at the next failback. */
+    public void updateMembers(List<Endpoint> members) {
+        endpoints.update(members);
+        M current = lastActive;
+        if (current != null && !endpoints.members().contains(current)) {
+            markFailed(current);
+            lastActive = null;
+        }
+        scheduleFailback();
+    }
+
+    /** Closes all connections; calls in progress fail. */
+    @Override
+    public void close() {
+        detector.abortAll();
+        context.scheduler().execute(() -> {
+            pendingRequests.clear();
+            isStallSuspected = false;
+            endSearchIfIdle();
+        });
+        endpoints.members().forEach(MemberConnection::close);
+    }
+
+    private final class SearchHandler implements EndpointSearch.SearchListener<M> {
+        @Override
+        public void onConnected(M member) {
+            completeRequests(member, Requirement.CONNECTED);
+        }
+
+        @Override
+        public void onFound(M member) {
+            search = null;
+            activate(member);
+        }
+    }
+
+    private final class FailbackHandler implements EndpointSearch.SearchListener<M> {
+        @Override
+        public void onConnected(M member) {
+            // Being reachable isn't enough to return to a member.
+        }
+
+        @Override
+        public void onFound(M member) {
+            activate(member);
+        }
+    }
+
+    private final class StallHandler implements StallDetector.StallListener<M> {
+        @Override
+        public @Nullable M activeMember() {
+            return activeMember.get();
+        }
+
+        @Override
+        public void onChecked(boolean suspected) {
+            isStallSuspected = suspected;
+            if (isStallSuspected) {
+                search();
+            } else {
+                endSearchIfIdle();
+            }
+        }
+    }
+}

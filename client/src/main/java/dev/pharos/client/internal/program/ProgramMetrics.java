@@ -1,0 +1,66 @@
+package dev.pharos.client.internal.program;
+
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The metrics of a program, kept in Dropwizard Metrics and written as Prometheus' text. Dropwizard knows neither labels
+ * nor help lines, so a label is part of the name in its registry, and the help is kept here. Thread-safe.
+ */
+public final class ProgramMetrics {
+    private final MetricRegistry registry = new MetricRegistry();
+    private final Map<String, String> helpByName = new ConcurrentSkipListMap<>();
+    private final String prefix;
+
+    /** @param prefix begins all names */
+    public ProgramMetrics(String prefix) {
+        this.prefix = prefix;
+    }
+
+    /** Declares counters with one label. The result gives the counter for a value, which must need no escaping. */
+    public Function<String, Counter> counters(String name, String help, String label) {
+        helpByName.put(prefix + name, help);
+        return value -> registry.counter(prefix + name + "{" + label + "=\"" + value + "\"}");
+    }
+
+    /**
+     * Declares a metric whose value is kept elsewhere. It is a counter if its name ends with {@code _total}.
+     *
+     * @param source is called by {@link #text}; NaN means that there is no value yet
+     */
+    public ProgramMetrics add(String name, String help, DoubleSupplier source) {
+        helpByName.put(prefix + name, help);
+        registry.<Gauge<Double>>register(prefix + name, source::getAsDouble);
+        return this;
+    }
+
+    /** Returns all metrics in the text format 0.0.4. */
+    public String text() {
+        Map<String, Double> samples = new TreeMap<>();
+        registry.getCounters().forEach((name, counter) -> samples.put(name, (double) counter.getCount()));
+        registry.getGauges().forEach((name, gauge) -> samples.put(name, (Double) gauge.getValue()));
+        StringBuilder text = new StringBuilder();
+        helpByName.forEach((name, help) -> {
+            text.append("# HELP %s %s\n# TYPE %1$s %s\n".formatted(name, help, name.endsWith("_total") ? "counter" : "gauge"));
+            samples.forEach((sample, value) -> {
+                if ((sample.equals(name) || sample.startsWith(name + "{")) && !value.isNaN()) {
+                    text.append(sample).append(' ').append(format(value)).append('\n');
+                }
+            });
+        });
+        return text.toString();
+    }
+
+    private static String format(double value) {
+        if (Double.isInfinite(value)) {
+            return value > 0 ? "+Inf" : "-Inf";
+        }
+        return value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
+    }
+}

@@ -1,0 +1,146 @@
+package dev.pharos.client.internal.watch;
+
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** One watch on a {@link ResumingWatchStream}. Owner: the event loop. */
+public final class StreamWatch {
+    /**
+     * The size limit of one revision. Only deletions of very many keys, or with their previous values, can exceed it.
+     */
+    private static final long MAX_REVISION_BYTES = 64L << 20;
+
+    private final ResumingWatchStream stream;
+    private final WatchCreateRequest request;
+    private final Consumer<WatchNotification> listener;
+    private final FragmentAssembler assembler = new FragmentAssembler();
+
+    /** The first revision that has not been delivered yet; 0 if the watch starts at the current revision. */
+    private long nextRevision;
+
+    /** The watch id on the current stream. */
+    private long id;
+
+    private boolean isEnded;
+
+    StreamWatch(ResumingWatchStream stream, WatchCreateRequest request, Consumer<WatchNotification> listener) {
+        this.stream = stream;
+        this.request = request;
+        this.listener = listener;
+        this.nextRevision = request.getStartRevision();
+    }
+
+    /** Returns the original request. */
+    public WatchCreateRequest request() {
+        return request;
+    }
+
+    /** Cancels the watch. Notifications that have already arrived may still be delivered. */
+    public void cancel() {
+        stream.cancel(this);
+    }
+
+    /** Returns the first revision that has not been delivered yet. Call it on the event loop. */
+    public long nextRevision() {
+        return nextRevision;
+    }
+
+    long id() {
+        return id;
+    }
+
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    void end() {
+        isEnded = true;
+        assembler.clear();
+    }
+
+    /** Returns the request that resumes the watch on a new stream. */
+    WatchCreateRequest resumeRequest() {
+        assembler.clear();
+        return request.toBuilder().setStartRevision(nextRevision).build();
+    }
+
+    /** Returns a read of the same keys, which requires the same permission. */
+    RangeRequest countRequest() {
+        return RangeRequest.newBuilder()
+                .setKey(request.getKey())
+                .setRangeEnd(request.getRangeEnd())
+                .setCountOnly(true)
+                .build();
+    }
+
+    void onCreated(WatchResponse response) {
+        id = response.getWatchId();
+        deliver(response);
+        if (nextRevision == 0) {
+            nextRevision = response.getHeader().getRevision() + 1;
+        }
+    }
+
+    /** Handles events and progress notifications. */
+    void onResponse(WatchResponse response) {
+        boolean isProgress = response.getEventsCount() == 0 && !response.getFragment() && assembler.isEmpty();
+        if (isProgress) {
+            nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
+            deliver(response);
+            return;
+        }
+        WatchResponse complete = assembler.join(withoutOld(response));
+        if (complete.getEventsCount() > 0) {
+            nextRevision =
+                    complete.getEvents(complete.getEventsCount() - 1).getKv().getModRevision() + 1;
+            deliver(complete);
+        }
+        if (assembler.bufferedBytes() > MAX_REVISION_BYTES) {
+            cancel();
+            String text = "revision " + nextRevision + " is too large for one batch";
+            deliver(CallFailedException.of(Status.RESOURCE_EXHAUSTED.withDescription(text), Outcome.NOT_APPLIED));
+        }
+    }
+
+    /**
+     * Removes events that were delivered before. Servers can repeat them, for example after they caught up with a
+     * snapshot (etcd 15271).
+     */
+    private WatchResponse withoutOld(WatchResponse response) {
+        if (response.getEventsCount() == 0 || response.getEvents(0).getKv().getModRevision() >= nextRevision) {
+            return response;
+        }
+        List<Event> newEvents = response.getEventsList().stream()
+                .filter(event -> event.getKv().getModRevision() >= nextRevision)
+                .toList();
+        return response.toBuilder().clearEvents().addAllEvents(newEvents).build();
+    }
+
+    /** Delivers the response that rejects the watch, with a reason that may explain more. */
+    void deliverRejection(WatchResponse response, CallFailedException reason) {
+        deliver(new WatchNotification(this, Optional.of(response), Optional.of(reason)));
+    }
+
+    void deliver(WatchResponse response) {
+        deliver(WatchNotification.of(this, response));
+    }
+
+    void deliver(CallFailedException failure) {
+        deliver(WatchNotification.of(this, failure));
+    }
+
+    private void deliver(WatchNotification notification) {
+        if (!isEnded) {
+            isEnded = notification.isEnd();
+            listener.accept(notification);
+        }
+    }
+}

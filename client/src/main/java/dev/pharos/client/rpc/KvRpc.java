@@ -1,0 +1,87 @@
+package dev.pharos.client.rpc;
+
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.client.internal.channel.StreamListener;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
+import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.PutResponse;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.RangeStreamResponse;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The gRPC methods of etcd's KV service. Reads are retried on other members; writes are never repeated if they may have
+ * been applied.
+ */
+public final class KvRpc {
+    /**
+     * Responses are nested as deeply as the transactions that servers accept: 128 levels of two messages each by
+     * default. Protobuf's default limit is 100 messages, which would make a committed transaction look like a failure.
+     */
+    private static final int MAX_NESTED_MESSAGES = 1000;
+
+    private static final MethodDescriptor<TxnRequest, TxnResponse> TXN = KVGrpc.getTxnMethod().toBuilder(
+                    KVGrpc.getTxnMethod().getRequestMarshaller(),
+                    ProtoUtils.marshallerWithRecursionLimit(TxnResponse.getDefaultInstance(), MAX_NESTED_MESSAGES))
+            .build();
+
+    private final ClusterChannel channel;
+
+    public KvRpc(ClusterChannel channel) {
+        this.channel = channel;
+    }
+
+    /** Returns the endpoints that the client knows. */
+public List<Endpoint> endpoints() {
+        return channel.endpoints();
+    }
+
+    public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout) {
+        return channel.call(RpcRequest.idempotent(KVGrpc.getRangeMethod(), request, timeout));
+    }
+
+    /** Streams a range in several messages. Supported by etcd since 3.7 and by Pharos. */
+    public ResponseStream<RangeStreamResponse> rangeStream(RangeRequest request) {
+        return ResponseStream.open(channel, KVGrpc.getRangeStreamMethod(), request, LeaderRequirement.NOT_REQUIRED);
+    }
+
+    /** Streams a range to a listener. Call {@link RequestStream#request} to receive messages. */
+    public RequestStream<RangeRequest> rangeStream(RangeRequest request, StreamListener<RangeStreamResponse> listener) {
+        RequestStream<RangeRequest> stream =
+                channel.open(KVGrpc.getRangeStreamMethod(), listener, LeaderRequirement.NOT_REQUIRED);
+        stream.send(request);
+        stream.halfClose();
+        return stream;
+    }
+
+    public CompletableFuture<PutResponse> put(PutRequest request, Duration timeout) {
+        return channel.call(RpcRequest.nonIdempotent(KVGrpc.getPutMethod(), request, timeout));
+    }
+
+    public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request, Duration timeout) {
+        return channel.call(RpcRequest.nonIdempotent(KVGrpc.getDeleteRangeMethod(), request, timeout));
+    }
+
+    public CompletableFuture<TxnResponse> txn(TxnRequest request, Duration timeout) {
+        return channel.call(RpcRequest.nonIdempotent(TXN, request, timeout));
+    }
+
+    public CompletableFuture<CompactionResponse> compact(CompactionRequest request, Duration timeout) {
+        return channel.call(RpcRequest.nonIdempotent(KVGrpc.getCompactMethod(), request, timeout));
+    }
+}

@@ -1,0 +1,89 @@
+package dev.pharos.client.rpc;
+
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.StreamListener;
+
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A blocking reader of a server stream, for one thread. At most {@value #PREFETCH} messages are buffered; after that
+ * the server has to wait (backpressure).
+ */
+public final class ResponseStream<A> implements AutoCloseable {
+    private static final int PREFETCH = 4;
+
+    /** Bounded: holds at most {@value #PREFETCH} messages, because no more are requested, and the end. */
+    private final BlockingQueue<Signal<A>> signals = new LinkedBlockingQueue<>();
+
+    private final RequestStream<?> stream;
+
+    private ResponseStream(StreamOpener<A> opener) {
+        this.stream = opener.open(new SignalListener());
+        stream.request(PREFETCH);
+    }
+
+    public static <Q, A> ResponseStream<A> open(
+            ClusterChannel channel, MethodDescriptor<Q, A> method, Q request, LeaderRequirement leaderRequirement) {
+        return new ResponseStream<>(listener -> {
+            RequestStream<Q> opened = channel.open(method, listener, leaderRequirement);
+            opened.send(request);
+            opened.halfClose();
+            return opened;
+        });
+    }
+
+    /**
+     * Waits for the next message. Returns an empty result at the end of the stream.
+     *
+     * @param timeout how long to wait, including the time to find a serving member
+     * @throws CallFailedException if the stream failed, or if no message arrived in time
+     */
+    public Optional<A> next(Duration timeout) throws InterruptedException {
+        Signal<A> signal = signals.poll(TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
+        if (signal == null) {
+            throw CallFailedException.timeout(Outcome.NOT_APPLIED, timeout, "");
+        }
+        if (signal.message().isPresent()) {
+            stream.request(1);
+            return signal.message();
+        }
+        signals.add(signal);
+        if (signal.failure().isPresent()) {
+            throw signal.failure().get().rethrown();
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+
+    private interface StreamOpener<A> {
+        RequestStream<?> open(StreamListener<A> listener);
+    }
+
+    /** A message, or the end of the stream with an optional failure. */
+    private record Signal<A>(Optional<A> message, Optional<CallFailedException> failure) {}
+
+    private final class SignalListener implements StreamListener<A> {
+        @Override
+        public void onMessage(A message) {
+            signals.add(new Signal<>(Optional.of(message), Optional.empty()));
+        }
+
+        @Override
+        public void onEnd(Optional<CallFailedException> failure) {
+            signals.add(new Signal<>(Optional.empty(), failure));
+        }
+    }
+}

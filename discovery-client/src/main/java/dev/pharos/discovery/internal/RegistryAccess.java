@@ -1,0 +1,91 @@
+package dev.pharos.discovery.internal;
+
+import dev.pharos.discovery.model.DiscoveryException;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Endpoint;
+import dev.pharos.discovery.model.DiscoveryException.Reason;
+import dev.pharos.wire.internal.CompletionCause;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Checks whether this program can read and write the registry, for error messages. The futures complete normally if it
+ * can, and otherwise fail with a {@link DiscoveryException}. Thread-safe.
+ */
+public final class RegistryAccess {
+    /** Status codes of a server that doesn't know the user, or requires one. */
+    private static final Set<Status.Code> LOGIN_FAILURES =
+            Set.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
+
+    private final Client client;
+
+    public RegistryAccess(Client client) {
+        this.client = client;
+    }
+
+    /** Checks whether the keys with this prefix can be read. Completes with the number of keys. */
+    public CompletableFuture<Long> checkRead(String prefix, Duration timeout) {
+        return client.kv()
+                .async()
+                .withTimeout(timeout)
+                .get(Get.prefix(prefix).countOnly())
+                .thenApply(found -> found.count())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toDiscoveryException(
+                        failure, "read the keys that begin with " + prefix, "--prefix ROLE read " + prefix)));
+    }
+
+    /** Checks whether this key can be written. Nothing is written: the condition of the transaction never holds. */
+    public CompletableFuture<Void> checkWrite(String key, Duration timeout) {
+        // The ids of instances change, so the advice is for all of them.
+        String permission = "ROLE readwrite " + key.replaceFirst("(.*/instances/).+", "$1 --prefix");
+        Txn neverApplied = Txn.when(Compare.exists(key), Compare.absent(key)).then(Put.of(key, ""));
+        return client.kv()
+                .async()
+                .withTimeout(timeout)
+                .commit(neverApplied)
+                .<Void>thenApply(result -> null)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        toDiscoveryException(failure, "read and write the key " + key, permission)));
+    }
+
+    /** @param permission the arguments of {@code etcdctl role grant-permission} */
+    private DiscoveryException toDiscoveryException(Throwable failure, String action, String permission) {
+        Throwable cause = CompletionCause.of(failure);
+        Status.Code code = cause instanceof CallFailedException call ? call.code() : Status.Code.UNKNOWN;
+        if (code == Status.Code.PERMISSION_DENIED) {
+            String user = client.user().map(name -> "the user " + name).orElse("the user of this client");
+            return failure(
+                    Reason.PERMISSION_DENIED,
+                    "does not let " + user + " " + action,
+                    cause,
+                    "; to allow it: etcdctl role grant-permission " + permission);
+        }
+        return LOGIN_FAILURES.contains(code)
+                ? failure(Reason.PERMISSION_DENIED, "refuses this client", cause, "")
+                : failure(Reason.REGISTRY_UNREACHABLE, "cannot be reached", cause, "");
+    }
+
+    private DiscoveryException failure(Reason reason, String description, Throwable cause, String advice) {
+        String message = "the registry at " + endpoints() + " " + description + ": " + cause.getMessage() + advice;
+        return new DiscoveryException(reason, message, cause);
+    }
+
+    /** Returns the endpoints of the registry, for messages. */
+    public String endpoints() {
+        return client.endpoints().stream().map(Endpoint::toString).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public String toString() {
+        return "RegistryAccess to " + endpoints();
+    }
+}

@@ -1,0 +1,5 @@
+/** Access to the registry, and the acknowledgements of followers. */
+@NullMarked
+package dev.pharos.discovery.internal;
+
+import org.jspecify.annotations.NullMarked;

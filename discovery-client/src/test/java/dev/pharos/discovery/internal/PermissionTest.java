@@ -1,0 +1,114 @@
+package dev.pharos.discovery.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
+import dev.pharos.discovery.model.DiscoveryException.Reason;
+import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.wire.proto.authpb.Permission;
+import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Uses an etcd with the users {@code root} and {@code alice}, who may only read and write keys with the prefix
+ * {@code hers/}.
+ */
+@Timeout(120)
+final class PermissionTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    private Path folder;
+
+    private static void addUser(AuthRpc auth, String name, String role) {
+        auth.addUser(
+                        AuthUserAddRequest.newBuilder()
+                                .setName(name)
+                                .setPassword(name)
+                                .build(),
+                        TIMEOUT)
+                .join();
+        auth.grantRole(
+                        AuthUserGrantRoleRequest.newBuilder()
+                                .setUser(name)
+                                .setRole(role)
+                                .build(),
+                        TIMEOUT)
+                .join();
+    }
+
+    private static void enableUsers(String endpoint) {
+        try (Client client = Client.connect(endpoint)) {
+            AuthRpc auth = client.rpc().auth();
+            auth.addRole(AuthRoleAddRequest.newBuilder().setName("hers").build(), TIMEOUT)
+                    .join();
+            Permission own = Permission.newBuilder()
+                    .setPermType(Permission.Type.READWRITE)
+                    .setKey(ByteString.copyFromUtf8("hers/"))
+                    .setRangeEnd(ByteString.copyFromUtf8("hers0"))
+                    .build();
+            auth.grantPermission(
+                            AuthRoleGrantPermissionRequest.newBuilder()
+                                    .setName("hers")
+                                    .setPerm(own)
+                                    .build(),
+                            TIMEOUT)
+                    .join();
+            addUser(auth, "root", "root");
+            addUser(auth, "alice", "hers");
+            auth.enable(AuthEnableRequest.getDefaultInstance(), TIMEOUT).join();
+        }
+    }
+
+    @Test
+    void a_missing_permission_is_reported_with_user_and_keys() throws InterruptedException {
+        assumeTrue(EtcdProcess.isInstalled(), "there is no " + EtcdProcess.program());
+        try (EtcdProcess etcd = EtcdProcess.start(folder)) {
+            enableUsers(etcd.endpoint());
+            try (Client alice = Client.builder()
+                            .endpoints(List.of(etcd.endpoint()))
+                            .credentials(new Credentials.UserPassword("alice", "alice"))
+                            .build();
+                    DiscoveryClient discovery = DiscoveryClient.of(
+                            alice, DiscoveryOptions.defaults().withoutDrainAcks())) {
+                ServiceView orders = discovery.service("orders");
+                assertThat(orders.explain().join().reason()).isEqualTo(Reason.PERMISSION_DENIED);
+                assertThatThrownBy(() -> orders.awaitPick(Duration.ofMillis(1)))
+                        .hasMessageContaining(
+                                "does not let the user alice read the keys that begin with discovery/orders/")
+                        .hasMessageContaining("etcdctl role grant-permission --prefix ROLE read discovery/orders/")
+                        .extracting("reason")
+                        .isEqualTo(Reason.PERMISSION_DENIED);
+                RegistrationRequest request = RegistrationRequest.of("orders")
+                        .withHost("10.0.0.7")
+                        .port("http", 80)
+                        .drainTimeout(Duration.ZERO);
+                Registration registration = discovery.register(request);
+                assertThatThrownBy(() -> registration.awaitRegistered(Duration.ofMillis(1)))
+                        .hasMessageContaining("waited 1 ms for orders/10.0.0.7:80 to be registered")
+                        .hasMessageContaining("alice read and write the key discovery/orders/instances/10.0.0.7:80")
+                        .hasMessageEndingWith("ROLE readwrite discovery/orders/instances/ --prefix");
+                assertThat(registration.toString()).contains("orders/10.0.0.7:80");
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.pharos.recipes.internal.contention;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.watch.WatchBatch;
+import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.client.watch.WatchListener;
+import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.client.watch.Watcher;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Waits for the first watch event that matches a condition, and then ends the watch. */
+// The futures of the last callbacks in a chain are ignored.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class FirstMatchingEvent implements WatchListener {
+    private final Predicate<WatchEvent> condition;
+    private final CompletableFuture<Void> result = new CompletableFuture<>();
+
+    private FirstMatchingEvent(Predicate<WatchEvent> condition) {
+        this.condition = condition;
+    }
+
+    /**
+     * Completes at the first matching event, or when events may have been missed; so read the current state afterwards.
+     * Fails if the servers end the watch. Cancelling the future ends the watch.
+     */
+    public static CompletableFuture<Void> await(Client client, WatchOptions options, Predicate<WatchEvent> condition) {
+        FirstMatchingEvent listener = new FirstMatchingEvent(condition);
+        Watcher watcher = client.watchAsync(options, listener);
+        listener.result.whenComplete((done, failure) -> watcher.close());
+        return listener.result;
+    }
+
+    @Override
+    public void onEvents(WatchBatch batch) {
+        if (batch.origin() != Origin.EVENTS || batch.events().stream().anyMatch(condition)) {
+            result.complete(null);
+        }
+    }
+
+    @Override
+    public void onEnd(CallFailedException reason) {
+        result.completeExceptionally(reason);
+    }
+}

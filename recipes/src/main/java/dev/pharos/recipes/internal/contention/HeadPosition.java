@@ -1,0 +1,92 @@
+package dev.pharos.recipes.internal.contention;
+
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Compare.Operator;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The first position in a {@link ContenderQueue}, until it is released or lost. A program that continues after the loss
+ * isn't stopped, so guard its writes with {@link #guard}. Thread-safe.
+ */
+public final class HeadPosition {
+    private final ContenderKeys keys;
+    private final long revision;
+
+    HeadPosition(ContenderKeys keys, long revision) {
+        this.keys = keys;
+        this.revision = revision;
+    }
+
+    /** The contender's key in the queue. */
+    public String key() {
+        return keys.key();
+    }
+
+    /** All keys of the contender, one for each key prefix of the queue. */
+    public List<String> keys() {
+        return keys.keys();
+    }
+
+    /** The create revision of the keys. It grows from each first contender to the next, so it is a fencing token. */
+    public long revision() {
+        return revision;
+    }
+
+    public Session session() {
+        return keys.session();
+    }
+
+    /** The lease that the keys are bound to. */
+    public KeepAliveLease lease() {
+        return keys.lease();
+    }
+
+    /** A condition for transactions that holds as long as the key exists; no other contender is first then. */
+    public Compare guard() {
+        return guard(key());
+    }
+
+    /** Like {@link #guard()}, for another one of the keys. */
+    public Compare guard(String key) {
+        return Compare.createRevision(Bytes.fromUtf8(key), Operator.EQUAL, revision);
+    }
+
+    /**
+     * How long no other contender can be first, unless somebody deletes the key by hand; zero once the position is
+     * lost.
+     */
+    public Duration remaining() {
+        return keys.remaining();
+    }
+
+    /** Completes when the lease is lost or the session closed, on a callback thread; not after {@link #release}. */
+    public CompletableFuture<Void> lost() {
+        return keys.lost();
+    }
+
+    /** The exception for callers that wait for something that depends on this position. */
+    public SessionLostException lossException() {
+        return keys.lossException();
+    }
+
+    /** Commits an idempotent transaction, and retries it as long as the lease lives. */
+    public CompletableFuture<TxnResult> commitWithRetries(Txn txn) {
+        return keys.commitWithRetries(txn, () -> true);
+    }
+
+    /**
+     * Deletes the keys, so that the next contender is first. Completes when that is certain, by a response or by the
+     * end of the lease, and retries until then. Fails if the servers refuse. Idempotent.
+     */
+    public CompletableFuture<Void> release() {
+        return keys.release();
+    }
+}

@@ -1,0 +1,105 @@
+package dev.pharos.recipes.internal.retry;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.wire.internal.CompletionCause;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Repeats a call to the cluster until it succeeds. Use it for reads, and for writes whose conditions detect that they
+ * were applied before. One request is in flight at a time, and none after the future is done.
+ */
+// The futures of the last callbacks in a chain are ignored.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class RetryingCall<A> {
+    private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+
+    /**
+     * The response.
+     *
+     * @param ambiguous whether an earlier attempt had an unknown outcome, so that its request may have been applied
+     */
+    public record RetryResult<A>(A value, boolean ambiguous) {}
+
+    private final Executor executor;
+    private final BooleanSupplier mayRetry;
+    private final Supplier<CompletableFuture<A>> request;
+    private final CompletableFuture<RetryResult<A>> result = new CompletableFuture<>();
+    private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+
+    /** The attempt in flight, or the last one. */
+    private volatile CompletableFuture<A> attempt = new CompletableFuture<>();
+
+    private boolean ambiguous;
+
+    private RetryingCall(Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
+        this.executor = client.dispatcher().serialExecutor();
+        this.mayRetry = mayRetry;
+        this.request = request;
+    }
+
+    /**
+     * Starts the call. The future fails with the failure of the last attempt, or with an unknown outcome if that of any
+     * attempt is unknown. Cancelling the future also cancels the attempt in flight.
+     *
+     * @param mayRetry whether to retry after a transient failure
+     * @param request sends the request
+     */
+    public static <A> CompletableFuture<RetryResult<A>> start(
+            Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
+        RetryingCall<A> retryingCall = new RetryingCall<>(client, mayRetry, request);
+        retryingCall.result.whenComplete((value, failure) -> retryingCall.attempt.cancel(false));
+        retryingCall.ask();
+        return retryingCall.result;
+    }
+
+    private void ask() {
+        if (result.isDone()) {
+            return;
+        }
+        CompletableFuture<A> next = request.get();
+        attempt = next;
+        next.whenComplete((value, failure) -> {
+            if (failure == null) {
+                result.complete(new RetryResult<>(value, ambiguous));
+            } else {
+                handleFailure(CompletionCause.of(failure));
+            }
+        });
+        if (result.isDone()) {
+            next.cancel(false);
+        }
+    }
+
+    private void handleFailure(Throwable cause) {
+        ambiguous |= cause instanceof CallOutcomeUnknownException;
+        if (cause instanceof CallFailedException call && call.isTransient() && mayRetry.getAsBoolean()) {
+            backoff.after(call).thenRunAsync(this::ask, executor);
+        } else {
+            result.completeExceptionally(ambiguous ? toUnknownOutcome(cause) : cause);
+        }
+    }
+
+    /**
+     * Turns a refusal into an unknown outcome. A refusal says that nothing was applied, which may be wrong for an
+     * earlier attempt that got no response.
+     */
+    static Throwable toUnknownOutcome(Throwable last) {
+        return last instanceof CallFailedException refusal && refusal.outcome() == Outcome.NOT_APPLIED
+                ? unknownOutcome("then the retry failed: " + refusal.getMessage())
+                : last;
+    }
+
+    /** The failure of a call whose outcome can't be found out any more. */
+    public static CallFailedException unknownOutcome(String circumstances) {
+        return CallFailedException.of(
+                Status.UNKNOWN.withDescription("a response was lost, " + circumstances), Outcome.UNKNOWN);
+    }
+}

@@ -1,0 +1,21 @@
+/**
+ * Retries for calls to the store when servers fail or responses are lost. {@code RetryingCall} repeats an idempotent
+ * call until it succeeds. {@code RetryingCommitter} commits transactions that must not be applied twice, and finds out
+ * whether an unanswered one was applied:
+ *
+ * <pre>
+ *   send --answered--------------------------------------------&gt; applied, or refused by its conditions
+ *     ^  --failed--&gt; look for the token --found----------------&gt; applied
+ *     |                     |           --can't be applied now--&gt; refused by its conditions
+ *     +------ backoff ------+
+ * </pre>
+ *
+ * <p>{@code RetryBackoff} is the exponential backoff between attempts, {@code Timeouts} has the timeout arithmetic, and
+ * {@code WriteConflictException} reports an optimistic update that lost every attempt to other writers.
+ *
+ * <p>Threads: any thread may call. Only {@code Timeouts} blocks.
+ */
+@NullMarked
+package dev.pharos.recipes.internal.retry;
+
+import org.jspecify.annotations.NullMarked;

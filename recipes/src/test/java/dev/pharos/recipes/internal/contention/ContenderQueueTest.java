@@ -1,0 +1,147 @@
+package dev.pharos.recipes.internal.contention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.recipes.PrefixKeys;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.testservers.EveryServer;
+import dev.pharos.testservers.TestServer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+@EveryServer
+final class ContenderQueueTest {
+    private static final Duration TTL = Duration.ofSeconds(60);
+
+    private final Client client;
+    private final PrefixKeys keys;
+    private Session session;
+    private ContenderQueue queue;
+
+    ContenderQueueTest(TestServer server) {
+        client = Client.connect(server.endpoint());
+        keys = new PrefixKeys(client, "line/");
+    }
+
+    @BeforeEach
+    void open() {
+        client.kv().delete(Delete.prefix("line/"));
+        session = Session.open(client, TTL);
+        queue = ContenderQueue.of(session, "line");
+    }
+
+    @AfterEach
+    void close() {
+        session.close();
+        client.close();
+    }
+
+    private CompletableFuture<HeadPosition> enterAfter(int others) throws InterruptedException {
+        keys.awaitCount(others);
+        CompletableFuture<HeadPosition> position = queue.enter("");
+        keys.awaitCount(others + 1);
+        return position;
+    }
+
+    @Test
+    void contenders_are_first_in_the_order_of_their_arrival() throws InterruptedException {
+        HeadPosition first = enterAfter(0).join();
+        CompletableFuture<HeadPosition> second = enterAfter(1);
+        CompletableFuture<HeadPosition> third = enterAfter(2);
+        assertThat(second).isNotDone();
+        first.release().join();
+        HeadPosition next = second.join();
+        assertThat(third).isNotDone();
+        assertThat(next.revision()).isGreaterThan(first.revision());
+        next.release().join();
+        third.join().release().join();
+        assertThat(keys.list()).isEmpty();
+    }
+
+    @Test
+    void a_cancelled_contender_leaves_no_key_and_later_ones_keep_waiting() throws InterruptedException {
+        HeadPosition first = enterAfter(0).join();
+        CompletableFuture<HeadPosition> second = enterAfter(1);
+        CompletableFuture<HeadPosition> third = enterAfter(2);
+        second.cancel(false);
+        keys.awaitCount(2);
+        assertThat(third).isNotDone();
+        first.release().join();
+        assertThat(third.join().remaining()).isPositive();
+    }
+
+    @Test
+    void a_contender_cancelled_while_entering_leaves_no_key() throws InterruptedException {
+        for (int times = 0; times < 20; times++) {
+            queue.enter("").cancel(false);
+        }
+        HeadPosition last = queue.enter("").join();
+        keys.awaitCount(1);
+        assertThat(keys.names()).containsExactly(last.key());
+    }
+
+    @Test
+    void try_enter_succeeds_only_in_an_empty_queue() {
+        HeadPosition first = queue.tryEnter("").join().orElseThrow();
+        assertThat(queue.tryEnter("").join()).isEmpty();
+        assertThat(keys.names()).containsExactly(first.key());
+        first.release().join();
+        assertThat(queue.tryEnter("").join()).isPresent();
+    }
+
+    @Test
+    void contenders_fail_when_their_session_is_closed() throws InterruptedException {
+        client.kv().put("line/somebody", "");
+        CompletableFuture<HeadPosition> position = enterAfter(1);
+        session.close();
+        assertThatThrownBy(position::join).hasCauseInstanceOf(SessionLostException.class);
+        keys.awaitCount(1);
+    }
+
+    @Test
+    void a_contender_whose_key_was_deleted_is_never_first() throws InterruptedException {
+        client.kv().put("line/somebody", "");
+        CompletableFuture<HeadPosition> position = enterAfter(1);
+        String own = keys.names().get(1);
+        client.kv().commit(Txn.of(Delete.key("line/somebody"), Delete.key(own)));
+        assertThatThrownBy(position::join).hasCauseInstanceOf(SessionLostException.class);
+    }
+
+    @Test
+    void the_first_contender_can_change_its_value_without_waking_others() throws InterruptedException {
+        HeadPosition first = enterAfter(0).join();
+        CompletableFuture<HeadPosition> second = enterAfter(1);
+        Txn again = Txn.when(first.guard()).then(Put.of(first.key(), "news").keepLease());
+        assertThat(client.kv().commit(again).succeeded()).isTrue();
+        assertThat(queue.first().join().orElseThrow().value().toUtf8()).isEqualTo("news");
+        first.release().join();
+        second.join();
+        assertThat(client.kv().commit(again).succeeded()).isFalse();
+    }
+
+    @Test
+    void a_contender_becomes_first_after_a_compaction() throws InterruptedException {
+        HeadPosition first = enterAfter(0).join();
+        CompletableFuture<HeadPosition> second = enterAfter(1);
+        client.kv().compact(client.kv().put("other", "1").revision());
+        first.release().join();
+        client.kv().compact(client.kv().put("other", "2").revision());
+        assertThat(second.join().remaining()).isPositive();
+    }
+
+    @Test
+    void an_empty_name_is_rejected() {
+        assertThatThrownBy(() -> ContenderQueue.of(session, "")).isInstanceOf(IllegalArgumentException.class);
+    }
+}

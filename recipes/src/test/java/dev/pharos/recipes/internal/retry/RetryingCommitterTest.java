@@ -1,0 +1,168 @@
+package dev.pharos.recipes.internal.retry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.Eventually;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+final class RetryingCommitterTest {
+    private static final Txn CREATION = Txn.when(Compare.absent("a")).then(Put.of("a", "mine"));
+
+    @TempDir
+    private static Path folder;
+
+    private static LocalCluster cluster;
+    private static Client other;
+
+    private FaultInjectingProxy proxy;
+    private Client client;
+    private RetryingCommitter committer;
+    private long before;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        cluster = LocalCluster.start(folder);
+        other = Client.connect(cluster.endpoint());
+    }
+
+    @AfterAll
+    static void stop() {
+        other.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void connect() {
+        proxy = FaultInjectingProxy.forServer(cluster.endpoint());
+        client = Client.connect(proxy.endpoint());
+        committer = new RetryingCommitter(client);
+        other.kv().delete(Delete.range(KeyRange.all()));
+        before = client.kv().get(Get.key("a")).revision();
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+        proxy.close();
+    }
+
+    private CompletableFuture<TxnResult> awaitApplied(CompletableFuture<TxnResult> result) {
+        Eventually.await(() -> other.kv().get("a").isPresent());
+        assertThat(result).isNotDone();
+        return result;
+    }
+
+    private static void overwriteToken() {
+        List<KeyValue> tokens = other.kv().get(Get.prefix("pharos/receipt/")).keyValues();
+        assertThat(tokens).hasSize(1);
+        other.kv().put(Put.of(tokens.get(0).key(), Bytes.fromUtf8("another")));
+    }
+
+    @Test
+    void an_applied_transaction_is_recognised_after_a_lost_response() {
+        proxy.dropResponses();
+        CompletableFuture<TxnResult> result = awaitApplied(committer.commitExactlyOnce(CREATION, before));
+        proxy.heal();
+        assertThat(result.join().succeeded()).isTrue();
+        assertThat(other.kv().get("a").orElseThrow().version()).isEqualTo(1);
+    }
+
+    @Test
+    void an_overwritten_token_is_found_in_the_history() {
+        proxy.dropResponses();
+        CompletableFuture<TxnResult> result = awaitApplied(committer.commitExactlyOnce(CREATION, before));
+        KeyValue written = other.kv().get("a").orElseThrow();
+        other.kv().put("a", "theirs");
+        overwriteToken();
+        proxy.heal();
+        assertThat(result.join().revision()).isEqualTo(written.modRevision());
+        assertThat(other.kv().get("a").orElseThrow().value()).isEqualTo(Bytes.fromUtf8("theirs"));
+    }
+
+    @Test
+    void a_transaction_that_was_undone_is_not_applied_again() {
+        proxy.dropResponses();
+        CompletableFuture<TxnResult> result = awaitApplied(committer.commitExactlyOnce(CREATION, before));
+        other.kv().delete("a");
+        proxy.heal();
+        assertThat(result.join().succeeded()).isTrue();
+        assertThat(other.kv().get("a")).isEmpty();
+    }
+
+    @Test
+    void a_lost_request_is_sent_again() {
+        proxy.dropRequests();
+        CompletableFuture<TxnResult> result = committer.commitExactlyOnce(CREATION, before);
+        proxy.heal();
+        assertThat(result.join().succeeded()).isTrue();
+    }
+
+    @Test
+    void an_equal_write_of_another_client_is_not_mistaken_for_its_own() {
+        proxy.dropRequests();
+        CompletableFuture<TxnResult> result = committer.commitExactlyOnce(CREATION, before);
+        other.kv().put("a", "mine");
+        proxy.heal();
+        assertThat(result.join().succeeded()).isFalse();
+    }
+
+    @Test
+    void the_outcome_is_unknown_after_a_compaction() {
+        proxy.dropResponses();
+        CompletableFuture<TxnResult> result = awaitApplied(committer.commitExactlyOnce(CREATION, before));
+        overwriteToken();
+        other.kv().compact(other.kv().put("b", "1").revision());
+        proxy.heal();
+        assertThatThrownBy(result::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
+    }
+
+    @Test
+    void an_at_most_once_transaction_is_not_retried_after_a_lost_response() {
+        proxy.dropResponses();
+        CompletableFuture<TxnResult> result = awaitApplied(committer.commitAtMostOnce(Txn.of(Put.of("a", "1"))));
+        proxy.heal();
+        assertThatThrownBy(result::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
+    }
+
+    @Test
+    void an_idempotent_transaction_is_retried_until_it_is_answered() throws InterruptedException {
+        cluster.member(0).stop();
+        CompletableFuture<TxnResult> result = committer.commitIdempotent(Txn.of(Get.key("a")));
+        cluster.member(0).start();
+        assertThat(result.join().get(0).keyValues()).isEmpty();
+    }
+
+    @Test
+    void a_refusal_is_reported_at_once() {
+        assertThatThrownBy(() -> committer
+                        .commitExactlyOnce(Txn.of(Put.of("a", "1"), Put.of("a", "2")), before)
+                        .join())
+                .hasCauseInstanceOf(CallFailedException.class)
+                .hasMessageContaining("duplicate key");
+    }
+}

@@ -1,0 +1,213 @@
+package dev.pharos.server.api.console;
+import dev.pharos.server.security.Authenticator;
+
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.backend.BackendClosedException;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.api.console.page.PageException;
+import dev.pharos.server.api.console.page.PageRenderer;
+import dev.pharos.server.api.console.page.Viewer;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.QueryParameters;
+import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.KeyRange;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Answers requests for the data of pages: identifies the user, renders the page, and audits it. Prometheus has a thread
+ * and memory of its own, so that it keeps its targets whatever browsers do. Thread-safe.
+ */
+final class PageResponder implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(PageResponder.class.getName());
+    private static final int MAX_TARGET_CHARS = 16 * 1024;
+    private static final int MAX_PARAMETERS = 100;
+    private static final int MAX_AUDITED_CHARS = 1024;
+
+    /** The objects of a waiting request, apart from its head. */
+    private static final int REQUEST_OVERHEAD_BYTES = 2048;
+
+    private final MemberContext member;
+    private final PageRenderer pages;
+    private final PageStreams streams;
+    private final Optional<AuditLog> auditLog;
+    private final RenderQueue pageQueue = new RenderQueue("console-read", 2);
+    private final ResponseSender pageSender;
+    private final RenderQueue prometheusQueue = new RenderQueue("console-prometheus", 1);
+    private final ResponseSender prometheusSender;
+    private final long maxPrometheusChars;
+
+    private interface Answer {
+        void send(Caller caller, Viewer viewer) throws InterruptedException;
+    }
+
+    PageResponder(WebConsole.Context context, PageRenderer pages, PageStreams streams, ResponseSender pageSender) {
+        this.member = context.sources().member();
+        this.pages = pages;
+        this.streams = streams;
+        this.auditLog = context.auditLog();
+        this.pageSender = pageSender;
+        this.prometheusSender = new ResponseSender(context.responseBytes());
+        this.maxPrometheusChars = context.responseBytes() / 2;
+    }
+
+    /** Sends a page once, or as a stream of events if the client accepts that. */
+    ExchangeListener servePage(HttpServerExchange exchange, String page, CompletionStage<Caller> identified) {
+        Map<String, String> parameters = parametersOf(exchange);
+        // A search is too expensive to be repeated for every change.
+        if (page.equals("search")
+                || !exchange.head().header("Accept").orElse("").contains(PageStreams.CONTENT_TYPE)) {
+            serve(exchange, identified, pageQueue, (caller, viewer) -> {
+                PageRenderer.Rendered rendered = pages.render(page, parameters, viewer);
+                pageSender.sendJson(
+                        exchange,
+                        viewer.user(),
+                        rendered.data().with("revision", rendered.revision()).toString());
+            });
+            return ExchangeListener.IGNORING;
+        }
+        PageStreams.Subscriber subscriber = streams.newSubscriber(exchange);
+        serve(exchange, identified, pageQueue, (caller, viewer) -> subscriber.start(page, parameters, caller, viewer));
+        return subscriber;
+    }
+
+    /** A member that is cut off doesn't know that instances have come or gone, so it must not answer. */
+    void servePrometheus(HttpServerExchange exchange, CompletionStage<Caller> identified) {
+        Map<String, String> parameters = parametersOf(exchange);
+        // A mistyped filter would make Prometheus scrape everything.
+        if (!Set.of("service", "port", "folder")
+                .containsAll(exchange.head().query().parameters().keySet())) {
+            throw new PageException(400, "the only parameters here are service, port and folder");
+        }
+        serve(exchange, identified, prometheusQueue, (caller, viewer) -> {
+            awaitCurrentData();
+            String targets = pages.prometheusTargets(parameters, Viewer.of(member, caller), maxPrometheusChars);
+            prometheusSender.sendJson(exchange, viewer.user(), targets);
+        });
+    }
+
+    private void awaitCurrentData() throws InterruptedException {
+        String unsure = "this member can't confirm that it knows the current instances";
+        if (member.status().leader() == 0) {
+            throw new PageException(503, unsure + ": it has no leader");
+        }
+        try {
+            member.reads().confirm().get(10, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException unconfirmed) {
+            throw new PageException(503, unsure + ": a quorum doesn't answer");
+        }
+    }
+
+    /** Empty parameters count as missing, and repeated ones are joined with commas. */
+    private static Map<String, String> parametersOf(HttpServerExchange exchange) {
+        QueryParameters query = exchange.head().query();
+        if (exchange.target().length() > MAX_TARGET_CHARS || query.count() > MAX_PARAMETERS) {
+            throw new PageException(
+                    414,
+                    "the console takes addresses of up to " + MAX_TARGET_CHARS + " characters and " + MAX_PARAMETERS
+                            + " parameters");
+        }
+        Map<String, String> parameters = new TreeMap<>();
+        query.parameters().forEach((name, values) -> parameters.put(name, String.join(",", values)));
+        parameters.values().removeIf(String::isEmpty);
+        parameters.keySet().retainAll(PageRenderer.PARAMETERS);
+        return parameters;
+    }
+
+    /** Strangers are refused before they get a place in the queue. */
+    private void serve(
+            HttpServerExchange exchange, CompletionStage<Caller> identified, RenderQueue queue, Answer answer) {
+        long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes();
+        CompletionStage<?> unused = identified
+                .thenAccept(caller -> queue.submit(
+                        Tenant.of(Viewer.of(member, caller).user(), exchange.remoteAddress()),
+                        bytes,
+                        () -> answer(exchange, caller, answer)))
+                .exceptionally(failure -> {
+                    refuse(exchange, "", CompletionCause.of(failure));
+                    return null;
+                });
+    }
+
+    private void answer(HttpServerExchange exchange, Caller caller, Answer answer) {
+        String user = "";
+        try {
+            if (exchange.isConnected()) {
+                Viewer viewer = Viewer.of(member, caller);
+                user = viewer.user();
+                answer.send(caller, viewer);
+                audit(exchange, user, "OK");
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException failure) {
+            refuse(exchange, user, failure);
+        }
+    }
+
+    private void refuse(HttpServerExchange exchange, String user, Throwable failure) {
+        PageException explained = explain(failure);
+        audit(exchange, user, "HTTP " + explained.status());
+        exchange.respond(ResponseSender.error(explained));
+    }
+
+    private static PageException explain(Throwable failure) {
+        if (failure instanceof PageException explained) {
+            return explained;
+        }
+        if (failure instanceof RequestRejectedException rejected) {
+            EtcdError error = rejected.error();
+            if (error.wantsNewToken() || error == EtcdError.USER_EMPTY || error == EtcdError.AUTH_FAILED) {
+                return new PageException(
+                        401, "log in, or send a user's password or auth token (" + error.message() + ")");
+            }
+            return new PageException(error == EtcdError.COMPACTED ? 410 : 503, error.message());
+        }
+        if (failure instanceof BackendClosedException) {
+            return new PageException(503, "the console is busy; try again");
+        }
+        LOG.log(System.Logger.Level.ERROR, "can't render a page of the console", failure);
+        return new PageException(500, "the page failed; the member's log says why");
+    }
+
+    private void audit(HttpServerExchange exchange, String user, String result) {
+        auditLog.ifPresent(log -> {
+            String target = exchange.target();
+            Map<String, Object> record = new LinkedHashMap<>();
+            record.put("user", user);
+            record.put("address", Authenticator.addressText(exchange.remoteAddress()));
+            record.put("call", "GET " + target.substring(0, Math.min(target.length(), MAX_AUDITED_CHARS)));
+            record.put("result", result);
+            record.values().remove("");
+            AuthState auth = member.auth();
+            if (auth.isEnabled()
+                    && (!result.equals("OK")
+                            || auth.permissionsOf(user)
+                                    .readableParts(KeyRange.all())
+                                    .isEmpty())) {
+                log.writeLimited(user, record);
+            } else {
+                log.write(record);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        pageQueue.close();
+        prometheusQueue.close();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.pharos.server.api.console;
+
+import dev.pharos.server.security.Authenticator;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.api.console.page.PageRenderer;
+import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.api.gateway.JsonGateway;
+import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.server.cluster.peer.client.PeerClient;
+import io.grpc.Channel;
+import java.util.Optional;
+
+/** The web console of one member, with its threads. Thread-safe. */
+public final class WebConsole implements AutoCloseable {
+    private final Context context;
+    private final PageStreams streams;
+    private final PageResponder responder;
+
+    /**
+     * What the console needs from its member.
+     *
+     * @param responseBytes the memory for responses that clients haven't read yet
+     */
+    public record Context(
+            ServerOptions options,
+            PageRenderer.Sources sources,
+            Authenticator authenticator,
+            Optional<AuditLog> auditLog,
+            long responseBytes) {}
+
+    /** Creates the console. It has no threads until it is started or used. */
+    public WebConsole(Context context) {
+        this.context = context;
+        PageRenderer pages = new PageRenderer(context.sources());
+        ResponseSender sender = new ResponseSender(context.responseBytes());
+        this.streams = new PageStreams(
+                context.sources().member(),
+                pages,
+                sender,
+                context.options().service().http().jsonGateway());
+        this.responder = new PageResponder(context, pages, streams, sender);
+    }
+
+    /**
+     * Starts to observe the member, which must have applied its log.
+     *
+     * @param services the member's gRPC services, for logins
+     * @param gateway for changes; without it, the console only shows
+     * @return the handler for the paths under {@code /ui} and {@code /sd}
+     */
+    public RequestHandler start(Channel services, Optional<JsonGateway> gateway) {
+        context.sources().cluster().start();
+        ConsoleSessions sessions = new ConsoleSessions(context.sources().member(), context.authenticator(), services);
+        return new ConsoleRouter(sessions, responder, gateway);
+    }
+
+    /** Returns a handler for the requests of other members that also serves this member's report to their consoles. */
+    public RequestHandler withReports(RequestHandler peerApi) {
+        if (!context.options().service().http().console()) {
+            return peerApi;
+        }
+        RequestHandler reporter = context.sources().cluster().reporter();
+        return exchange ->
+                (exchange.head().path().equals(PeerClient.REPORT_PATH) ? reporter : peerApi).handle(exchange);
+    }
+
+    /** Ends the streams of all browsers, and refuses new ones. */
+    public void endStreams() {
+        streams.endAll();
+    }
+
+    @Override
+    public void close() {
+        responder.close();
+        streams.close();
+        context.sources().cluster().close();
+    }
+}

@@ -1,0 +1,121 @@
+package dev.pharos.server.api.console.cluster;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.gson.Gson;
+import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.raft.core.RaftStatus;
+import dev.pharos.server.api.console.cluster.MemberReport.Certificate;
+import dev.pharos.server.api.console.cluster.MemberReport.Storage;
+import dev.pharos.server.api.console.cluster.MemberReport.TrafficSample;
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.observation.metrics.RequestLatencies;
+import dev.pharos.server.network.tls.MemberTls;
+import dev.pharos.wire.BuildInfo;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Makes the {@link MemberReport} of this member, and serves it to the other members. Thread-safe. */
+public final class MemberReporter implements RequestHandler {
+    private static final long TRAFFIC_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int TRAFFIC_SAMPLES = 60;
+
+    private final MemberContext member;
+    private final File dataDir;
+    private final long quotaBytes;
+    private final MemberTls tls;
+    private final RequestLatencies latencies;
+
+    /** Owned by the monitor's thread, like the field below. */
+    private final Deque<TrafficSample> traffic = new ArrayDeque<>();
+
+    private long periodStartNanos = System.nanoTime();
+    private volatile MemberReport lastSample;
+
+    public MemberReporter(
+            MemberContext member, Path dataDir, long quotaBytes, MemberTls tls, RequestLatencies latencies) {
+        this.member = member;
+        this.dataDir = dataDir.toFile();
+        this.quotaBytes = quotaBytes;
+        this.tls = tls;
+        this.latencies = latencies;
+        this.lastSample = measure();
+    }
+
+    /** Measures what may block, so that {@link #report} doesn't have to. Called once a second. */
+    void sample() {
+        long elapsedNanos = System.nanoTime() - periodStartNanos;
+        if (elapsedNanos >= TRAFFIC_PERIOD_NANOS) {
+            periodStartNanos += elapsedNanos;
+            RequestLatencies.Period period = latencies.endPeriod();
+            traffic.add(new TrafficSample(
+                    System.currentTimeMillis(),
+                    Math.round(period.requests() * 1e10 / elapsedNanos) / 10.0,
+                    period.medianNanos() / 1000,
+                    period.p99Nanos() / 1000));
+            if (traffic.size() > TRAFFIC_SAMPLES) {
+                traffic.remove();
+            }
+            lastSample = measure();
+        }
+    }
+
+    private MemberReport measure() {
+        MvccStore store = member.store();
+        Storage storage = new Storage(
+                store.fileBytes(), store.usedBytes(), quotaBytes, dataDir.getUsableSpace(), dataDir.getTotalSpace());
+        List<Certificate> certificates = new ArrayList<>();
+        tls.firstToExpire()
+                .forEach((use, certificate) -> certificates.add(new Certificate(
+                        use,
+                        certificate.getSubjectX500Principal().getName(),
+                        certificate.getNotAfter().toInstant().toEpochMilli())));
+        return report(storage, certificates, List.copyOf(traffic));
+    }
+
+    MemberReport report() {
+        MemberReport sample = lastSample;
+        return report(sample.storage(), sample.certificates(), sample.traffic());
+    }
+
+    private MemberReport report(Storage storage, List<Certificate> certificates, List<TrafficSample> samples) {
+        RaftStatus raft = member.status();
+        return new MemberReport(
+                "Pharos " + BuildInfo.current(),
+                System.currentTimeMillis(),
+                raft.committed(),
+                raft.applied(),
+                storage,
+                certificates,
+                samples,
+                member.auth().isEnabled() && tls.hasOpenPeerPort());
+    }
+
+    @Override
+    public ExchangeListener handle(HttpServerExchange exchange) {
+        exchange.respond(
+                exchange.head().isGet()
+                        ? CompleteHttpResponse.json(200, ReportJson.GSON.toJson(report()))
+                        : CompleteHttpResponse.methodNotAllowed("GET"));
+        return ExchangeListener.IGNORING;
+    }
+
+    /** @throws RuntimeException if the text isn't a report */
+    static MemberReport parse(String json) {
+        return requireNonNull(ReportJson.GSON.fromJson(json, MemberReport.class));
+    }
+
+    /** Loaded with the first report, so that a start doesn't pay for it. */
+    private static final class ReportJson {
+        static final Gson GSON = new Gson();
+    }
+}

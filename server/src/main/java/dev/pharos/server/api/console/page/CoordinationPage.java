@@ -1,0 +1,316 @@
+package dev.pharos.server.api.console.page;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The page of locks, elections, queues and topics. There is no list of them, so it recognizes their keys by name, in
+ * one pass over the index.
+ */
+final class CoordinationPage {
+    private static final int MAX_CONTENDER_KEYS = 20_000;
+    private static final int MAX_NAMES = 100;
+    private static final int MAX_CONTENDERS = 20;
+    private static final int MAX_KEY_BYTES = 1024;
+
+    /** {@code LEASE} as in etcd, or {@code LEASE.N} as in the recipes. */
+    private static final Pattern CONTENDER = Pattern.compile("(-?[0-9a-f]{1,16})(\\.\\d+)?");
+
+    private static final Pattern QUEUE_ITEM =
+            Pattern.compile("(.+)/(?:[id]/|l/\\d{14}\\.)\\d{3}\\.\\d{16}\\.[0-9a-f]{16}");
+    private static final Pattern TOPIC_SEGMENT = Pattern.compile("(.+)/s/\\d{10}");
+    private static final Pattern TOPIC_SUBSCRIBERS = Pattern.compile("(.+)/w/[^/]+");
+    private static final Pattern RECIPE_PART = Pattern.compile("(?s).+/(read|write|claims|queue)");
+    private static final int ITEM_ID_BYTES = 37;
+    private static final int SEGMENT_BYTES = 10;
+
+    private final PageRequest request;
+    private final KeyReader keys;
+    private final String filter;
+    private final long[] leases;
+    private final byte[] buffer = new byte[MAX_KEY_BYTES];
+    private final Set<String> queues = new TreeSet<>();
+    private final Set<String> topics = new TreeSet<>();
+
+    /** By the name of the folder that they are in. */
+    private final NavigableMap<String, List<Contender>> contenders = new TreeMap<>();
+
+    private final List<Map.Entry<Long, JsonObjectBuilder>> holders = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonObjectBuilder>> waiters = new ArrayList<>();
+    private int contenderKeys;
+    private boolean isIncomplete;
+
+    /** @param name the last part of the key, which the two keys of a writer or of a semaphore's waiter share */
+    private record Contender(Bytes key, String name, long lease, long createRevision, String value) {}
+
+    private CoordinationPage(PageRequest request) {
+        this.request = request;
+        this.keys = request.keys();
+        this.filter = request.text("filter");
+        this.leases = request.sources().member().applied().leases().unsortedIds();
+        Arrays.sort(leases);
+    }
+
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+        CoordinationPage page = new CoordinationPage(request);
+        Optional<Bytes> stop = page.keys.walk(KeyRange.all(), page::visit);
+        page.addIdleQueues();
+        List<JsonObjectBuilder> queues = page.describeAll(page.queues, page::describeQueue);
+        List<JsonObjectBuilder> topics = page.describeAll(page.topics, page::describeTopic);
+        List<JsonObjectBuilder> locks = page.describeAll(page.lockNames(stop), page::describeLock);
+        if (!request.isPast()) {
+            request.sources()
+                    .leases()
+                    .addTo(Stream.concat(page.holders.stream(), page.waiters.stream())
+                            .toList());
+        }
+        return new JsonObjectBuilder()
+                .with("locks", locks)
+                .with("queues", queues)
+                .with("topics", topics)
+                .with("isIncomplete", stop.isPresent() || page.isIncomplete);
+    }
+
+    /** Most keys are ruled out by their last bytes, without an allocation. */
+    private boolean visit(IndexCursor entry) {
+        int length = entry.keyLength();
+        if (length > MAX_KEY_BYTES || (!entry.isLive() && !keys.isChangedLater(entry))) {
+            return true;
+        }
+        entry.copyKeyTo(buffer, 0);
+        int start = length;
+        while (start > 0 && isPartOfId(buffer[start - 1])) {
+            start--;
+        }
+        if (start < 2 || start == length || buffer[start - 1] != '/') {
+            return true;
+        }
+        if (length - start >= ITEM_ID_BYTES) {
+            addName(QUEUE_ITEM, queues, entry);
+        } else if (length - start == SEGMENT_BYTES && buffer[start - 2] == 's') {
+            addName(TOPIC_SEGMENT, topics, entry);
+        }
+        long lease = leaseAt(start, length);
+        if (lease != 0 && (keys.isChangedLater(entry) || Arrays.binarySearch(leases, lease) >= 0)) {
+            addContender(entry, start, lease);
+        }
+        return contenderKeys < MAX_CONTENDER_KEYS;
+    }
+
+    private static boolean isPartOfId(byte next) {
+        return (next >= '0' && next <= '9') || (next >= 'a' && next <= 'f') || next == '.' || next == '-';
+    }
+
+    /** Returns the hexadecimal number at the start of a part of the buffer. */
+    private long leaseAt(int start, int end) {
+        boolean isNegative = buffer[start] == '-';
+        long lease = 0;
+        for (int i = isNegative ? start + 1 : start; i < end && buffer[i] >= '0'; i++) {
+            lease = lease << 4 | Character.digit(buffer[i], 16);
+        }
+        return isNegative ? -lease : lease;
+    }
+
+    private void addName(Pattern keyPattern, Set<String> names, IndexCursor entry) {
+        Matcher key = keyPattern.matcher(new String(buffer, 0, entry.keyLength(), UTF_8));
+        if (key.matches()
+                && key.group(1).contains(filter)
+                && names.size() <= MAX_NAMES
+                && !names.contains(key.group(1))
+                && keys.exists(entry)) {
+            names.add(key.group(1));
+        }
+    }
+
+    private void addContender(IndexCursor entry, int nameStart, long lease) {
+        String folder = new String(buffer, 0, nameStart - 1, UTF_8);
+        String name = new String(buffer, nameStart, entry.keyLength() - nameStart, UTF_8);
+        // The parts of a larger recipe only make sense together.
+        if (!(folder.contains(filter) || RECIPE_PART.matcher(folder).matches())
+                || !CONTENDER.matcher(name).matches()) {
+            return;
+        }
+        keys.get(entry.key()).filter(pair -> pair.lease() == lease).ifPresent(pair -> {
+            contenderKeys++;
+            contenders
+                    .computeIfAbsent(folder, first -> new ArrayList<>())
+                    .add(new Contender(
+                            entry.key(), name, lease, pair.createRevision(), PageRequest.shorten(pair.value())));
+        });
+    }
+
+    /** An empty queue has no keys but those of its idle workers. */
+    private void addIdleQueues() {
+        contenders.forEach((folder, workers) -> {
+            if (folder.endsWith("/w")
+                    && workers.stream()
+                            .allMatch(worker ->
+                                    worker.value().isEmpty() && worker.name().contains("."))) {
+                queues.add(parentOf(folder));
+            }
+        });
+    }
+
+    private static String parentOf(String folder) {
+        return folder.substring(0, folder.lastIndexOf('/'));
+    }
+
+    private List<JsonObjectBuilder> describeAll(Set<String> names, Function<String, JsonObjectBuilder> describe) {
+        List<JsonObjectBuilder> described = new ArrayList<>();
+        for (String name : names) {
+            if (described.size() == MAX_NAMES || request.isFull()) {
+                isIncomplete = true;
+                break;
+            }
+            described.add(describe.apply(name)
+                    .with("name", request.counted(name))
+                    .with("prefix", request.show(Bytes.fromUtf8(name + "/"))));
+        }
+        return described;
+    }
+
+    private OptionalLong count(String prefix) {
+        return keys.count(KeyRange.prefix(Bytes.fromUtf8(prefix)));
+    }
+
+    private List<Contender> contendersIn(String folder) {
+        return contenders.getOrDefault(folder, List.of());
+    }
+
+    private JsonObjectBuilder describeQueue(String name) {
+        return new JsonObjectBuilder()
+                .with("items", count(name + "/i/"))
+                .with("claimed", count(name + "/c/"))
+                .with("delayed", count(name + "/l/"))
+                .with("dead", count(name + "/d/"))
+                .with("idleWorkers", contendersIn(name + "/w").size());
+    }
+
+    private JsonObjectBuilder describeTopic(String name) {
+        return new JsonObjectBuilder()
+                .with("messages", count(name + "/m/"))
+                .with("groups", count(name + "/g/"))
+                .with("subscribers", count(name + "/w/"));
+    }
+
+    /** Leaves out the locks of which only some keys were read, because their waiters could look like holders. */
+    private Set<String> lockNames(Optional<Bytes> stop) {
+        Set<String> names = new TreeSet<>();
+        for (String folder : contenders.keySet()) {
+            Matcher subscribers = TOPIC_SUBSCRIBERS.matcher(folder);
+            boolean isWorkers = folder.endsWith("/w") && queues.contains(parentOf(folder));
+            if (!isWorkers && !(subscribers.matches() && topics.contains(subscribers.group(1)))) {
+                names.add(isPartOfLargerRecipe(folder) ? parentOf(folder) : folder);
+            }
+        }
+        names.removeIf(name -> {
+            KeyRange range = KeyRange.prefix(Bytes.fromUtf8(name + "/"));
+            return !name.contains(filter)
+                    || !request.viewer().may(Access.READ, range)
+                    || stop.filter(range::contains).isPresent();
+        });
+        return names;
+    }
+
+    /** Only the recipes' own values tell a read lock from a plain lock whose name ends in {@code /read}. */
+    private boolean isPartOfLargerRecipe(String folder) {
+        String last = folder.substring(folder.lastIndexOf('/') + 1);
+        if (!folder.contains("/") || !contendersIn(folder).get(0).name().contains(".")) {
+            return false;
+        }
+        return switch (last) {
+            case "read", "waiters" -> true;
+            case "write" -> contenders.containsKey(parentOf(folder) + "/read");
+            case "claims", "queue" -> contendersIn(folder).get(0).value().matches("\\d+ pid .*");
+            default -> false;
+        };
+    }
+
+    private JsonObjectBuilder describeLock(String name) {
+        if (contenders.containsKey(name)) {
+            List<Contender> queue = inOrder(name);
+            boolean isLock = queue.stream()
+                    .allMatch(each -> each.value().isEmpty() || each.value().startsWith("pid "));
+            // A contender waits for all older keys with its prefix, also for those of a lock whose name continues its
+            // own.
+            boolean isBlocked = contenders.subMap(name + "/", name + "0").values().stream()
+                    .flatMap(List::stream)
+                    .anyMatch(other -> other.createRevision() < queue.get(0).createRevision());
+            return describe(isLock ? "lock" : "election", queue, index -> index == 0 && !isBlocked, Set.of());
+        }
+        if (contenders.containsKey(name + "/read")) {
+            List<Contender> queue = inOrder(name + "/read");
+            Set<String> writers = namesIn(name + "/write");
+            long readers = queue.stream()
+                    .takeWhile(each -> !writers.contains(each.name()))
+                    .count();
+            return describe("read-write-lock", queue, index -> index < Math.max(1, readers), writers);
+        }
+        if (contenders.containsKey(name + "/waiters")) {
+            return describe("barrier", inOrder(name + "/waiters"), index -> false, Set.of());
+        }
+        List<Contender> claims = inOrder(name + "/claims");
+        Set<String> waiting = namesIn(name + "/queue");
+        return describe(
+                        "semaphore",
+                        claims,
+                        index -> !waiting.contains(claims.get(index).name()),
+                        Set.of())
+                .with(
+                        "permits",
+                        keys.get(Bytes.fromUtf8(name + "/limit")).map(limit -> request.excerpt(limit.value())));
+    }
+
+    private List<Contender> inOrder(String folder) {
+        return contendersIn(folder).stream()
+                .sorted(Comparator.comparingLong(Contender::createRevision))
+                .toList();
+    }
+
+    private Set<String> namesIn(String folder) {
+        return contendersIn(folder).stream().map(Contender::name).collect(Collectors.toSet());
+    }
+
+    private JsonObjectBuilder describe(String kind, List<Contender> queue, IntPredicate isHolder, Set<String> writers) {
+        List<JsonObjectBuilder> shown = new ArrayList<>();
+        for (int i = 0; i < Math.min(queue.size(), MAX_CONTENDERS); i++) {
+            Contender contender = queue.get(i);
+            JsonObjectBuilder json = new JsonObjectBuilder()
+                    .with("key", request.show(contender.key()))
+                    .with("value", request.counted(contender.value()))
+                    .with("isHolder", isHolder.test(i))
+                    .with("isWriter", writers.contains(contender.name()))
+                    .with("isWritable", request.viewer().mayWrite(contender.key()))
+                    .with("fencingToken", contender.createRevision())
+                    .with("since", request.timeOf(contender.createRevision()))
+                    .with("lease", LeaseExpiries.text(contender.lease()));
+            (isHolder.test(i) ? holders : waiters).add(Map.entry(contender.lease(), json));
+            shown.add(json);
+        }
+        return new JsonObjectBuilder()
+                .with("kind", kind)
+                .with("contenders", shown)
+                .with("count", queue.size());
+    }
+}

@@ -1,0 +1,60 @@
+package dev.pharos.server.api.console.page;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Builds a JSON object. Empty optionals are left out. Not thread-safe. */
+public final class JsonObjectBuilder {
+    private final JsonObject object = new JsonObject();
+
+    /**
+     * Adds a field.
+     *
+     * @param value a string, number, boolean, JSON value or other builder, or an optional, collection or map of them
+     */
+    public JsonObjectBuilder with(String name, Object value) {
+        if (value instanceof Optional<?> optional) {
+            optional.ifPresent(present -> with(name, present));
+        } else if (value instanceof OptionalLong optional) {
+            optional.ifPresent(present -> with(name, present));
+        } else {
+            object.add(name, toJson(value));
+        }
+        return this;
+    }
+
+    private static JsonElement toJson(Object value) {
+        if (value instanceof Collection<?> values) {
+            JsonArray array = new JsonArray();
+            values.forEach(each -> array.add(toJson(each)));
+            return array;
+        }
+        if (value instanceof Map<?, ?> map) {
+            JsonObjectBuilder fields = new JsonObjectBuilder();
+            map.forEach((name, each) -> fields.with(name.toString(), each));
+            return fields.object;
+        }
+        if (value instanceof JsonObjectBuilder fields) {
+            return fields.object;
+        }
+        if (value instanceof Number number) {
+            return new JsonPrimitive(number);
+        }
+        if (value instanceof Boolean truth) {
+            return new JsonPrimitive(truth);
+        }
+        return value instanceof JsonElement json ? json : new JsonPrimitive((String) value);
+    }
+
+    /** Returns the object in one line. */
+    @Override
+    public String toString() {
+        return object.toString();
+    }
+}

@@ -1,0 +1,135 @@
+package dev.pharos.server.api.console.page;
+
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The page of the keys: one level of the tree, and one key with its history. */
+final class KeysPage {
+    private static final int MAX_ENTRIES = 200;
+    private static final int MAX_VERSIONS = 50;
+
+    private final PageRequest request;
+    private final KeyReader keys;
+    private final Bytes prefix;
+    private final List<JsonObjectBuilder> entries = new ArrayList<>();
+
+    private KeysPage(PageRequest request) {
+        this.request = request;
+        this.keys = request.keys();
+        this.prefix = request.key("prefix");
+    }
+
+    static JsonObjectBuilder render(PageRequest request) {
+        KeysPage page = new KeysPage(request);
+        Optional<Bytes> next = page.listLevel();
+        JsonObjectBuilder json = new JsonObjectBuilder()
+                .with("entries", page.entries)
+                .with("next", next.map(request::show))
+                .with("count", page.keys.count(KeyRange.prefix(page.prefix)));
+        Bytes key = request.key("key");
+        return key.isEmpty() ? json : json.with("key", page.describe(key));
+    }
+
+    /** Returns the keys with the request's prefix, from its parameter {@code from} on. */
+    static KeyRange requestedRange(PageRequest request) {
+        KeyRange range = KeyRange.prefix(request.key("prefix"));
+        Bytes from = request.key("from");
+        return from.compareTo(range.key()) > 0 ? KeyRange.from(from, range.rangeEnd()) : range;
+    }
+
+    /**
+     * Lists the keys and folders directly below the prefix. It skips each folder with one search in the index, so the
+     * number of keys in it doesn't matter.
+     *
+     * @return the key at which the listing continues
+     */
+    private Optional<Bytes> listLevel() {
+        KeyRange rest = requestedRange(request);
+        Map<Bytes, JsonObjectBuilder> folders = new LinkedHashMap<>();
+        Optional<Bytes> next = keys.walk(rest, entry -> !keys.exists(entry));
+        while (next.isPresent() && entries.size() < MAX_ENTRIES && !request.isFull() && !keys.isOutOfTime()) {
+            Optional<Bytes> folder = folderOf(next.get());
+            JsonObjectBuilder entry = new JsonObjectBuilder()
+                    .with(folder.isPresent() ? "folder" : "key", request.show(folder.orElse(next.get())));
+            entries.add(entry);
+            folder.ifPresent(name -> folders.put(name, entry));
+            rest = KeyRange.from(
+                    folder.map(KeyRange::prefixEnd).orElse(next.get().successor()), rest.rangeEnd());
+            next = keys.walk(rest, following -> !keys.exists(following));
+        }
+        folders.forEach((folder, entry) -> entry.with("count", keys.count(KeyRange.prefix(folder))));
+        return next;
+    }
+
+    private Optional<Bytes> folderOf(Bytes key) {
+        for (int i = prefix.length(); i < key.length(); i++) {
+            if (key.byteAt(i) == '/') {
+                return Optional.of(key.slice(0, i + 1));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private JsonObjectBuilder describe(Bytes key) {
+        List<Event> history = keys.changes(KeyRange.single(key), MAX_VERSIONS);
+        OptionalLong wanted = request.number("version");
+        Optional<Event> version = history.stream()
+                .filter(change -> wanted.equals(OptionalLong.of(change.revision())))
+                .findFirst();
+        return new JsonObjectBuilder()
+                .with("key", request.show(key))
+                .with("isReadable", request.viewer().may(Access.READ, KeyRange.single(key)))
+                .with("isWritable", request.viewer().mayWrite(key))
+                .with("current", keys.get(key).map(this::describe))
+                .with("history", history.stream().map(this::summarize).toList())
+                .with(
+                        "hasOlderHistory",
+                        !history.isEmpty()
+                                && history.get(history.size() - 1).previous().isPresent())
+                .with(
+                        "version",
+                        version.map(change -> summarize(change)
+                                .with("value", base64(change.kv().value()))
+                                .with("previousValue", keys.before(change).map(pair -> base64(pair.value())))));
+    }
+
+    private JsonObjectBuilder describe(EncodedKeyValue pair) {
+        return new JsonObjectBuilder()
+                .with("value", base64(pair.value()))
+                .with("version", pair.version())
+                .with("createRevision", pair.createRevision())
+                .with("createTime", request.timeOf(pair.createRevision()))
+                .with("modRevision", pair.modRevision())
+                .with("modTime", request.timeOf(pair.modRevision()))
+                .with("lease", Optional.of(pair.lease()).filter(id -> id != 0).map(LeaseExpiries::text));
+    }
+
+    private JsonObjectBuilder summarize(Event change) {
+        return new JsonObjectBuilder()
+                .with("revision", change.revision())
+                .with("time", request.timeOf(change.revision()))
+                .with("change", kindOf(change))
+                .with("size", change.kv().value().length());
+    }
+
+    static String kindOf(Event change) {
+        if (change.kind() == Event.Kind.DELETE) {
+            return "deleted";
+        }
+        return change.isCreate() ? "created" : "changed";
+    }
+
+    private static String base64(Bytes value) {
+        return Base64.getEncoder().encodeToString(value.toByteArray());
+    }
+}

@@ -1,0 +1,205 @@
+package dev.pharos.server.api.console.page;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.server.api.console.cluster.ClusterMonitor.MemberStatus;
+import dev.pharos.server.api.console.cluster.ClusterProblem;
+import dev.pharos.server.api.console.cluster.ClusterSnapshot;
+import dev.pharos.server.api.console.cluster.MemberReport;
+import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The first page: what is wrong, the members with their traffic, and the last changes of the cluster. */
+final class OverviewPage {
+    private static final int MAX_SERVICE_PROBLEMS = 10;
+    private static final int MAX_EVENTS = 10;
+    private static final int MAX_CHANGES = 200;
+    private static final Duration VANISHED_SERVICE_WARNING = Duration.ofMinutes(15);
+
+    private final PageRequest request;
+    private final List<ClusterProblem> problems = new ArrayList<>();
+    private final JsonObjectBuilder json = new JsonObjectBuilder();
+
+    private OverviewPage(PageRequest request) {
+        this.request = request;
+    }
+
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+        // Reports are about the present only.
+        Map<Long, MemberStatus> statuses =
+                request.isPast() ? Map.of() : request.sources().cluster().statuses();
+        OverviewPage page = new OverviewPage(request);
+        request.cluster().ifPresent(cluster -> page.addCluster(cluster, statuses));
+        page.addServices();
+        page.addVanishedServices();
+        page.problems.addAll(HaproxyPage.problems(request));
+        page.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
+        return page.json
+                .with("keys", request.keys().count(KeyRange.all()))
+                .with("events", page.events())
+                .with(
+                        "problems",
+                        page.problems.stream()
+                                .map(problem -> new JsonObjectBuilder()
+                                        .with("code", problem.code())
+                                        .with("isCritical", problem.isCritical())
+                                        .with("details", problem.details()))
+                                .toList());
+    }
+
+    private void addCluster(ClusterSnapshot cluster, Map<Long, MemberStatus> statuses) {
+        problems.addAll(ClusterProblem.find(cluster, statuses));
+        Map<Long, MemberReport> reports = ClusterProblem.currentReports(cluster, statuses);
+        List<JsonObjectBuilder> members = new ArrayList<>();
+        for (ClusterMember member : cluster.members().stream()
+                .sorted(Comparator.comparing(ClusterMember::name))
+                .toList()) {
+            Optional<MemberStatus> status = Optional.ofNullable(statuses.get(member.id()));
+            Optional<MemberReport> report = Optional.ofNullable(reports.get(member.id()));
+            members.add(describe(member, cluster)
+                    .with("version", status.map(MemberStatus::version))
+                    .with("traffic", status.flatMap(OverviewPage::traffic))
+                    .with("lag", report.map(current -> ClusterProblem.lag(current, reports)))
+                    .with("storage", report.map(current -> describe(current.storage())))
+                    .with(
+                            "certificates",
+                            report.map(current -> current.certificates().stream()
+                                    .map(OverviewPage::describe)
+                                    .toList())));
+        }
+        json.with("members", members).with("toleratedFailures", cluster.toleratedFailures());
+    }
+
+    private JsonObjectBuilder describe(ClusterMember member, ClusterSnapshot cluster) {
+        String follower = member.isLearner() ? "learner" : "follower";
+        return new JsonObjectBuilder()
+                .with("id", member.hexId())
+                .with("name", cluster.nameOf(member.id()))
+                .with("clientUrls", member.clientUrls())
+                .with("role", member.id() == cluster.leader() ? "leader" : follower)
+                .with("isReachable", !cluster.unreachable().contains(member.id()))
+                .with("isSelf", member.id() == request.sources().member().memberId());
+    }
+
+    private static JsonObjectBuilder describe(MemberReport.Storage storage) {
+        return new JsonObjectBuilder()
+                .with("size", storage.size())
+                .with("sizeInUse", storage.sizeInUse())
+                .with("quota", storage.quota())
+                .with("diskFree", storage.diskFree());
+    }
+
+    private static JsonObjectBuilder describe(MemberReport.Certificate certificate) {
+        return new JsonObjectBuilder()
+                .with("use", certificate.use())
+                .with("subject", certificate.subject())
+                .with("expires", certificate.expiresMillis());
+    }
+
+    /** The times of the samples are converted to this member's clock, in seconds. */
+    private static Optional<List<List<Number>>> traffic(MemberStatus status) {
+        return status.report()
+                .map(report -> report.traffic().stream()
+                        .map(sample -> List.<Number>of(
+                                (sample.timeMillis() + status.receivedMillis() - report.timeMillis()) / 1000,
+                                sample.requestsPerSecond(),
+                                sample.medianMicros(),
+                                sample.p99Micros()))
+                        .toList());
+    }
+
+    private void addServices() {
+        ServiceTally tally = new ServiceTally();
+        new RegistryReader(request).forEachInstance("", instance -> {
+            tally.add(instance);
+            return true;
+        });
+        if (!request.keys().isOutOfTime()) {
+            tally.endService();
+            json.with("services", tally.services)
+                    .with("instances", tally.instances)
+                    .with("available", tally.available);
+        }
+    }
+
+    /** A service without instances has no keys, so only the history knows it. It may have been ended on purpose. */
+    private void addVanishedServices() {
+        RegistryReader registry = new RegistryReader(request);
+        request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
+                .filter(change -> change.kind() == Event.Kind.DELETE
+                        && request.isRecent(change.revision(), VANISHED_SERVICE_WARNING))
+                .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).stream())
+                .map(ParsedKey::service)
+                .distinct()
+                .filter(service -> !registry.hasInstances(service) && !request.isFull())
+                .limit(MAX_SERVICE_PROBLEMS)
+                .forEach(service -> problems.add(
+                        new ClusterProblem("service-vanished", false, Map.of("service", request.counted(service)))));
+    }
+
+    /** Counts instances, which arrive service by service, and reports the services that nobody can call. */
+    private final class ServiceTally {
+        String service = "";
+        boolean isCallable = true;
+        int services;
+        int instances;
+        int available;
+        int reported;
+
+        void add(RegistryReader.Instance instance) {
+            if (!instance.service().equals(service)) {
+                endService();
+                service = instance.service();
+                isCallable = false;
+                services++;
+            }
+            instances++;
+            available += instance.takesCalls() ? 1 : 0;
+            isCallable |= instance.takesCalls();
+        }
+
+        void endService() {
+            if (!isCallable && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
+                problems.add(
+                        new ClusterProblem("service-unavailable", true, Map.of("service", request.counted(service))));
+            }
+        }
+    }
+
+    /** Returns the last changes of the leader and of the members' reachability, newest first. */
+    private List<JsonObjectBuilder> events() {
+        List<ClusterSnapshot> history = request.clusterHistory();
+        List<JsonObjectBuilder> events = new ArrayList<>();
+        for (int i = history.size() - 1; i > 0 && events.size() < MAX_EVENTS; i--) {
+            ClusterSnapshot before = history.get(i - 1);
+            ClusterSnapshot after = history.get(i);
+            if (after.leader() != before.leader()) {
+                events.add(
+                        after.leader() == 0
+                                ? event("leader-lost", after, before.leader())
+                                : event("leader-elected", after, after.leader()));
+            }
+            for (ClusterMember member : after.members()) {
+                boolean isUnreachable = after.unreachable().contains(member.id());
+                if (isUnreachable != before.unreachable().contains(member.id())) {
+                    events.add(event(isUnreachable ? "member-unreachable" : "member-reachable", after, member.id()));
+                }
+            }
+        }
+        return events;
+    }
+
+    private static JsonObjectBuilder event(String code, ClusterSnapshot cluster, long member) {
+        return new JsonObjectBuilder()
+                .with("code", code)
+                .with("time", cluster.sinceMillis())
+                .with("member", cluster.nameOf(member));
+    }
+}

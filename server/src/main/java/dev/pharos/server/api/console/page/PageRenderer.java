@@ -1,0 +1,109 @@
+package dev.pharos.server.api.console.page;
+
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.api.console.cluster.ClusterMonitor;
+import dev.pharos.server.api.console.cluster.ClusterProblem;
+import dev.pharos.server.api.console.cluster.ClusterSnapshot;
+import dev.pharos.server.api.console.cluster.DeletionLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Renders the data of the console's pages by their names. Thread-safe; rendering blocks. */
+public final class PageRenderer {
+    /** The parameters of all pages. Others are ignored. */
+    public static final Set<String> PARAMETERS = Set.of(
+            "revision time folder filter service port prefix from key version text values lease proxy generation user"
+                    .split(" "));
+
+    /** Pages that have to look at every key say that they are incomplete after this time. */
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
+
+    private static final Map<String, Page> PAGES = Map.of(
+            "overview", OverviewPage::render,
+            "services", ServicesPage::render,
+            "coordination", CoordinationPage::render,
+            "keys", KeysPage::render,
+            "leases", LeasesPage::render,
+            "haproxy", HaproxyPage::render,
+            "access", AccessPage::render,
+            "search", KeySearch::render);
+
+    /** Prometheus waits for ten seconds by default. */
+    private static final Duration PROMETHEUS_TIME_LIMIT = Duration.ofSeconds(5);
+
+    private interface Page {
+        JsonObjectBuilder render(PageRequest request) throws InterruptedException;
+    }
+
+    /** Where the pages get their data. */
+    public record Sources(MemberContext member, ClusterMonitor cluster, DeletionLog deletions, LeaseExpiries leases) {}
+
+    /** The data of a page, and the revision that they show. */
+    public record Rendered(JsonObjectBuilder data, long revision) {}
+
+    private final Sources sources;
+
+    public PageRenderer(Sources sources) {
+        this.sources = sources;
+    }
+
+    /**
+     * Renders a page.
+     *
+     * @throws PageException if there is no such page, or the parameters are invalid
+     */
+    public Rendered render(String name, Map<String, String> parameters, Viewer viewer) throws InterruptedException {
+        Page page = PAGES.get(name);
+        if (page == null) {
+            throw new PageException(
+                    404, "there is no such page; the pages are " + String.join(", ", new TreeSet<>(PAGES.keySet())));
+        }
+        PageRequest request = new PageRequest(sources, parameters, viewer, TIME_LIMIT);
+        JsonObjectBuilder data = page.render(request);
+        if (request.isPast()) {
+            data.with(
+                    "past",
+                    new JsonObjectBuilder()
+                            .with("revision", request.keys().revision())
+                            .with("time", request.moment()));
+        }
+        return new Rendered(data, request.keys().revision());
+    }
+
+    /** Renders what the frame of every page shows: the range of revisions, and the health of the cluster. */
+    public JsonObjectBuilder status() throws InterruptedException {
+        Map<Long, ClusterMonitor.MemberStatus> statuses = sources.cluster().statuses();
+        ClusterSnapshot cluster = sources.cluster().current();
+        List<ClusterProblem> problems = ClusterProblem.find(cluster, statuses);
+        ReadView view = sources.member().store().view();
+        return new JsonObjectBuilder()
+                .with("time", System.currentTimeMillis())
+                .with("member", cluster.nameOf(sources.member().memberId()))
+                .with(
+                        "otherUrls",
+                        cluster.members().stream()
+                                .filter(member ->
+                                        member.id() != sources.member().memberId()
+                                                && !cluster.unreachable().contains(member.id()))
+                                .flatMap(member -> member.clientUrls().stream().limit(1))
+                                .toList())
+                .with("revision", view.revision())
+                .with("oldestRevision", Math.max(1, view.compactRevision()))
+                .with("hasLeader", cluster.leader() != 0)
+                .with("problems", problems.size())
+                .with("isCritical", problems.stream().anyMatch(ClusterProblem::isCritical));
+    }
+
+    /**
+     * Renders the targets for Prometheus' HTTP discovery. The caller makes sure that the store is current.
+     *
+     * @throws PageException if the answer would be incomplete
+     */
+    public String prometheusTargets(Map<String, String> parameters, Viewer viewer, long maxChars) {
+        return PrometheusTargets.render(new PageRequest(sources, parameters, viewer, PROMETHEUS_TIME_LIMIT), maxChars);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.pharos.server.api.console.page;
+
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.server.api.console.cluster.ClusterSnapshot;
+import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * One request for a page: its parameters, the moment that it asks about, and the sources of its data. It also counts
+ * the size of the answer, since keys and values can be megabytes long. Not thread-safe.
+ */
+final class PageRequest {
+    private static final int MAX_ANSWER_CHARS = 1 << 20;
+    private static final int EXCERPT_BYTES = 200;
+
+    private final PageRenderer.Sources sources;
+    private final Map<String, String> parameters;
+    private final Viewer viewer;
+    private final KeyReader keys;
+    private final long nowMillis = System.currentTimeMillis();
+    private final boolean isPast;
+    private long answerChars;
+
+    /** @throws PageException if the parameters name a moment that can't be shown */
+    PageRequest(PageRenderer.Sources sources, Map<String, String> parameters, Viewer viewer, Duration timeLimit) {
+        this.sources = sources;
+        this.parameters = parameters;
+        this.viewer = viewer;
+        this.isPast = parameters.containsKey("revision") || parameters.containsKey("time");
+        OptionalLong wanted = parameters.containsKey("revision") ? number("revision") : revisionAtTime();
+        ReadView view = sources.member().store().view();
+        long revision = wanted.orElse(view.revision());
+        if (revision > view.revision() || revision < 1) {
+            throw new PageException(
+                    404, "there is no revision " + revision + "; the newest one of this member is " + view.revision());
+        }
+        if (revision < view.compactRevision()) {
+            throw new PageException(
+                    410, "revision " + revision + " has been compacted; the oldest one is " + view.compactRevision());
+        }
+        this.keys = new KeyReader(view, revision, viewer, timeLimit);
+    }
+
+    private OptionalLong revisionAtTime() {
+        if (!parameters.containsKey("time")) {
+            return OptionalLong.empty();
+        }
+        OptionalLong revision = sources.cluster().timeline().revisionAt(requestedTime());
+        if (revision.isEmpty()) {
+            throw new PageException(
+                    410,
+                    "this member knows no revision as early as " + text("time")
+                            + "; choose a later time, or a revision");
+        }
+        return revision;
+    }
+
+    private long requestedTime() {
+        try {
+            return OffsetDateTime.parse(text("time")).toInstant().toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException malformed) {
+            throw new PageException(400, "time must look like 2026-12-25T12:03:00Z, not \"" + text("time") + "\"");
+        }
+    }
+
+    /** Returns a parameter; empty if it is missing. */
+    String text(String name) {
+        return parameters.getOrDefault(name, "");
+    }
+
+    Bytes key(String name) {
+        return KeyText.decode(text(name));
+    }
+
+    OptionalLong number(String name) {
+        try {
+            return text(name).isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text(name)));
+        } catch (NumberFormatException malformed) {
+            throw new PageException(400, name + " must be a whole number, not \"" + text(name) + "\"");
+        }
+    }
+
+    PageRenderer.Sources sources() {
+        return sources;
+    }
+
+    Viewer viewer() {
+        return viewer;
+    }
+
+    KeyReader keys() {
+        return keys;
+    }
+
+    boolean isPast() {
+        return isPast;
+    }
+
+    /** Returns the moment of the page, in milliseconds since 1970; empty if the time of its revision is unknown. */
+    OptionalLong moment() {
+        if (!isPast) {
+            return OptionalLong.of(nowMillis);
+        }
+        return parameters.containsKey("revision") ? timeOf(keys.revision()) : OptionalLong.of(requestedTime());
+    }
+
+    OptionalLong timeOf(long revision) {
+        return sources.cluster().timeline().timeOf(revision, nowMillis);
+    }
+
+    /** Returns whether a revision is known to be at most this much older than the page's moment. */
+    boolean isRecent(long revision, Duration age) {
+        return timeOf(revision).orElse(Long.MIN_VALUE) >= moment().orElse(Long.MAX_VALUE) - age.toMillis();
+    }
+
+    /** Returns the changes of the cluster up to the page's moment, oldest first; none before this member started. */
+    List<ClusterSnapshot> clusterHistory() {
+        return sources.cluster().snapshotsUntil(moment().orElse(0));
+    }
+
+    /** Returns the state of the cluster at the page's moment, if this member remembers it. */
+    Optional<ClusterSnapshot> cluster() {
+        return isPast
+                ? clusterHistory().stream().reduce((earlier, later) -> later)
+                : Optional.of(sources.cluster().current());
+    }
+
+    /** Returns a key as text for the answer. */
+    String show(Bytes key) {
+        return counted(KeyText.encode(key));
+    }
+
+    /** Returns the beginning of a value as text for the answer. */
+    String excerpt(Bytes value) {
+        return counted(shorten(value));
+    }
+
+    static String shorten(Bytes value) {
+        return value.length() <= EXCERPT_BYTES
+                ? value.toUtf8()
+                : value.slice(0, EXCERPT_BYTES).toUtf8() + "...";
+    }
+
+    /** Counts a text that becomes part of the answer. */
+    String counted(String text) {
+        answerChars += text.length();
+        return text;
+    }
+
+    /** Whether the lists of the answer must end here. */
+    boolean isFull() {
+        return answerChars > MAX_ANSWER_CHARS;
+    }
+}

@@ -1,0 +1,262 @@
+package dev.pharos.server.api.console.page;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.server.api.console.cluster.DeletionLog.Cause;
+import dev.pharos.server.api.console.cluster.DeletionLog.Deletion;
+import dev.pharos.server.api.console.page.RegistryReader.Instance;
+import dev.pharos.wire.value.Bytes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The page of the services: their instances that match a filter, and the last arrivals and departures. */
+final class ServicesPage {
+    private static final int MAX_SERVICES = 1000;
+    private static final int MAX_INSTANCES = 200;
+    private static final int MAX_CHANGES = 200;
+    private static final int MAX_EVENTS = 20;
+    private static final int MAX_FILTER_TERMS = 20;
+    private static final int MAX_TERM_CHARS = 256;
+
+    private final PageRequest request;
+    private final RegistryReader registry;
+    private final String service;
+    private final List<String> filter;
+    private final Map<String, Summary> summaries = new LinkedHashMap<>();
+    private final List<JsonObjectBuilder> instances = new ArrayList<>();
+    private final List<Map.Entry<Long, JsonObjectBuilder>> overrideLeases = new ArrayList<>();
+    private boolean isIncomplete;
+
+    /** The instances of one service that match the filter. */
+    private static final class Summary {
+        private static final int MAX_LABELS = 8;
+
+        final Map<String, Integer> statuses = new TreeMap<>();
+        final Set<String> zones = new TreeSet<>();
+        final Set<String> versions = new TreeSet<>();
+        int instances;
+        int available;
+
+        void add(Instance instance, PageRequest request) {
+            instances++;
+            available += instance.takesCalls() ? 1 : 0;
+            statuses.merge(instance.status(), 1, Integer::sum);
+            instance.registered().ifPresent(own -> {
+                addLabel(zones, own.attributes().zone(), request);
+                addLabel(versions, own.attributes().version(), request);
+            });
+        }
+
+        private static void addLabel(Set<String> labels, String label, PageRequest request) {
+            if (!label.isEmpty() && labels.size() < MAX_LABELS && !request.isFull() && !labels.contains(label)) {
+                labels.add(request.counted(label));
+            }
+        }
+
+        JsonObjectBuilder toJson(String name) {
+            return new JsonObjectBuilder()
+                    .with("name", name)
+                    .with("instances", instances)
+                    .with("available", available)
+                    .with("statuses", statuses)
+                    .with("zones", zones)
+                    .with("versions", versions);
+        }
+    }
+
+    private ServicesPage(PageRequest request) {
+        this.request = request;
+        this.registry = new RegistryReader(request);
+        this.service = request.text("service");
+        this.filter = Stream.of(request.text("filter").toLowerCase(Locale.ROOT).split("\\s+"))
+                .filter(term -> !term.isEmpty())
+                .distinct()
+                .toList();
+        if (filter.size() > MAX_FILTER_TERMS || filter.stream().anyMatch(term -> term.length() > MAX_TERM_CHARS)) {
+            throw new PageException(
+                    400, "a filter may have " + MAX_FILTER_TERMS + " words of up to " + MAX_TERM_CHARS + " characters");
+        }
+    }
+
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+        ServicesPage page = new ServicesPage(request);
+        page.registry.forEachInstance(page.service, page::add);
+        JsonObjectBuilder json = new JsonObjectBuilder()
+                .with(
+                        "services",
+                        page.summaries.entrySet().stream()
+                                .map(each -> each.getValue().toJson(each.getKey()))
+                                .toList())
+                .with("events", page.events());
+        if (!page.service.isEmpty()) {
+            List<JsonObjectBuilder> waiting = page.overridesWithoutInstance();
+            if (!request.isPast()) {
+                request.sources().leases().addTo(page.overrideLeases);
+            }
+            json.with("instances", page.instances)
+                    .with("overridesWithoutInstance", waiting)
+                    .with("settings", page.registry.settingsOf(page.service));
+        }
+        return json.with("isIncomplete", page.isIncomplete || request.keys().isOutOfTime());
+    }
+
+    private boolean add(Instance instance) {
+
+        List<String> labels = filter.isEmpty() ? List.of() : labels(instance);
+        if (!filter.stream().allMatch(term -> !request.keys().isOutOfTime() && matches(labels, term))) {
+            return true;
+        }
+        if (!summaries.containsKey(instance.service())) {
+            if (summaries.size() == MAX_SERVICES || request.isFull()) {
+                isIncomplete = true;
+                return false;
+            }
+            request.counted(instance.service());
+        }
+        summaries.computeIfAbsent(instance.service(), name -> new Summary()).add(instance, request);
+        if (!service.isEmpty()) {
+            if (instances.size() < MAX_INSTANCES && !request.isFull()) {
+                instances.add(describe(instance));
+            } else {
+                isIncomplete = true;
+            }
+        }
+        return true;
+    }
+
+    /** A term {@code name=value} must equal a label. Any other term may be part of one. */
+    private static boolean matches(List<String> labels, String term) {
+        boolean isExact = term.contains("=");
+        return labels.stream()
+                .anyMatch(label -> isExact ? label.equals(term) : label.indexOf(term, label.indexOf('=') + 1) >= 0);
+    }
+
+    private static List<String> labels(Instance instance) {
+        List<String> labels = new ArrayList<>(List.of(
+                "service=" + instance.service(),
+                "id=" + instance.id(),
+                "status=" + instance.status(),
+                "weight=" + instance.weight()));
+        instance.registered().ifPresent(own -> {
+            labels.addAll(List.of("host=" + own.host(), "zone=" + own.attributes().zone(), "version=" + own.attributes().version()));
+            own.attributes().tags().forEach(tag -> labels.add("tag=" + tag));
+            own.attributes().metadata().forEach((name, value) -> labels.add(name + "=" + value));
+        });
+        labels.replaceAll(label -> label.toLowerCase(Locale.ROOT));
+        return labels;
+    }
+
+    private JsonObjectBuilder describe(Instance instance) {
+        JsonObjectBuilder json = describe(new ParsedKey(instance.service(), KeyType.INSTANCE, instance.id()), instance.overridePair())
+                .with("key", request.show(instance.pair().key()))
+                .with("status", instance.status())
+                .with("weight", instance.weight())
+                .with("takesCalls", instance.takesCalls())
+                .with("since", request.timeOf(instance.pair().createRevision()));
+        instance.registered()
+                .ifPresent(own -> json.with("host", own.host())
+                        .with("ports", own.ports())
+                        .with("ownStatus", own.status().text())
+                        .with("zone", own.attributes().zone())
+                        .with("version", own.attributes().version())
+                        .with("tags", own.attributes().tags())
+                        .with("metadata", own.attributes().metadata()));
+        request.counted(json.toString());
+        return json;
+    }
+
+    private JsonObjectBuilder describe(ParsedKey name, Optional<EncodedKeyValue> override) {
+        Bytes overrideKey = registry.key(name, KeyType.OVERRIDE);
+        return new JsonObjectBuilder()
+                .with("id", name.id())
+                .with("overrideKey", request.show(overrideKey))
+                .with("isWritable", request.viewer().mayWrite(overrideKey))
+                .with("override", override.map(this::describeOverride));
+    }
+
+    /** A malformed override has no effect, but it can be replaced or reset. */
+    private JsonObjectBuilder describeOverride(EncodedKeyValue pair) {
+        Optional<InstanceOverride> override = RegistryReader.decodeOverride(pair);
+        JsonObjectBuilder json = new JsonObjectBuilder()
+                .with("status", override.flatMap(InstanceOverride::status).map(InstanceStatus::text))
+                .with("weight", override.flatMap(InstanceOverride::weight))
+                .with(
+                        "reason",
+                        request.counted(override.map(InstanceOverride::reason).orElse("malformed")))
+                .with("modRevision", pair.modRevision())
+                .with("hasLease", pair.lease() != 0);
+        if (pair.lease() != 0) {
+            overrideLeases.add(Map.entry(pair.lease(), json));
+        }
+        return json;
+    }
+
+    /** An override stays while its instance is gone, and would surprise whoever starts the instance again. */
+    private List<JsonObjectBuilder> overridesWithoutInstance() {
+        List<JsonObjectBuilder> overrides = new ArrayList<>();
+        request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
+            registry.parse(pair.key(), KeyType.OVERRIDE)
+                    .filter(name ->
+                            request.keys().get(registry.key(name, KeyType.INSTANCE)).isEmpty())
+                    .ifPresent(name -> overrides.add(describe(name, Optional.of(pair))));
+            return overrides.size() < MAX_INSTANCES
+                    && !request.isFull()
+                    && !request.keys().isOutOfTime();
+        });
+        return overrides;
+    }
+
+    private List<JsonObjectBuilder> events() {
+        return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
+                .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
+                .takeWhile(change -> !request.isFull())
+                .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).map(name -> describe(change, name)).stream())
+                .limit(MAX_EVENTS)
+                .toList();
+    }
+
+    private JsonObjectBuilder describe(Event change, ParsedKey name) {
+        Optional<Deletion> deletion = change.isCreate()
+                ? Optional.empty()
+                : request.sources().deletions().find(change.revision());
+        return new JsonObjectBuilder()
+                .with("service", request.counted(name.service()))
+                .with("id", request.counted(name.id()))
+                .with("revision", change.revision())
+                .with("time", request.timeOf(change.revision()))
+                .with(
+                        "cause",
+                        change.isCreate() ? "registered" : causeOfDeparture(change, name, deletion.map(Deletion::cause)))
+                .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
+    }
+
+    /** An instance that shuts down says {@code draining} before it deletes its key. */
+    private String causeOfDeparture(Event change, ParsedKey name, Optional<Cause> cause) {
+        boolean wasDraining = request.keys()
+                .before(change)
+                .flatMap(pair -> RegistryReader.decodeInstance(name, pair))
+                .map(ServiceInstance::status)
+                .equals(Optional.of(InstanceStatus.DRAINING));
+        if (cause.isEmpty()) {
+            return wasDraining ? "left" : "unknown";
+        }
+        return switch (cause.get()) {
+            case LEASE_EXPIRED -> "expired";
+            case LEASE_REVOKED -> wasDraining ? "left" : "revoked";
+            case DELETED -> wasDraining ? "left" : "removed";
+        };
+    }
+}

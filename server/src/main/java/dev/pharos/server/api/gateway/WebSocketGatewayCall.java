@@ -1,0 +1,190 @@
+package dev.pharos.server.api.gateway;
+
+import com.google.protobuf.Message;
+import dev.pharos.server.network.limits.ReceiveAccount;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.wire.internal.GrpcRefusal;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gateway call over a WebSocket. Owned by the event loop of the channel.
+ *
+ * <p>Incoming text frames are read as one sequence of JSON objects, regardless of frame boundaries; each response is
+ * one text frame. The end of the call closes the WebSocket, and vice versa.
+ */
+// A failed write shows as the end of the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class WebSocketGatewayCall extends SimpleChannelInboundHandler<WebSocketFrame> {
+    private final GatewayCall.Settings settings;
+    private final MethodDescriptor<Message, Message> method;
+    private final Metadata headers;
+    private final ReceiveBudget budget;
+    private @Nullable GatewayCall call;
+    private @Nullable ReceiveAccount account;
+
+    WebSocketGatewayCall(
+            GatewayCall.Settings settings,
+            MethodDescriptor<Message, Message> method,
+            Metadata headers,
+            ReceiveBudget budget) {
+        this.settings = settings;
+        this.method = method;
+        this.headers = headers;
+        this.budget = budget;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        boolean stream = !method.getType().serverSendsOneMessage();
+        call = GatewayCall.open(
+                settings,
+                method,
+                headers,
+                new WebSocketResponse(ctx, stream),
+                () -> ctx.channel().config().setAutoRead(true));
+        account = budget.open(ctx.channel(), () -> refuse(ctx));
+    }
+
+    private void refuse(ChannelHandlerContext ctx) {
+        if (account != null) {
+            account.setHeldBytes(0);
+            account = null;
+        }
+        cancel();
+        ctx.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.TRY_AGAIN_LATER))
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /** Reports the memory of incomplete frames and requests to the budget. */
+    void reportHeldBytes(long frameBytes) {
+        if (account != null && call != null) {
+            account.setHeldBytes(frameBytes + call.heldBytes());
+        }
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
+        if (frame instanceof PingWebSocketFrame) {
+            pong(ctx, frame.content());
+        } else if (frame instanceof CloseWebSocketFrame) {
+            cancel();
+            ctx.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
+        } else if (frame instanceof TextWebSocketFrame
+                || frame instanceof BinaryWebSocketFrame
+                || frame instanceof ContinuationWebSocketFrame) {
+            feed(ctx, frame.content());
+        }
+    }
+
+    /**
+     * Closes the connection if the client sends pings but doesn't read the responses, which would otherwise accumulate.
+     */
+    private static void pong(ChannelHandlerContext ctx, ByteBuf content) {
+        if (ctx.channel().isWritable()) {
+            ctx.writeAndFlush(new PongWebSocketFrame(content.retain()));
+        } else {
+            ctx.close();
+        }
+    }
+
+    private void feed(ChannelHandlerContext ctx, ByteBuf bytes) {
+        if (call == null) {
+            return;
+        }
+        call.feed(bytes);
+        int waiting = call.waitingBytes();
+        if (waiting > settings.maxTextBytes()) {
+            call.refuse(GrpcRefusal.messageTooLarge(waiting, settings.maxMessageBytes()));
+        } else if (waiting > 0 && !call.hasSingleRequest() && !call.isReady()) {
+            ctx.channel().config().setAutoRead(false);
+        }
+    }
+
+    private void cancel() {
+        if (call != null) {
+            call.cancel();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (call != null) {
+            call.onWritable();
+        }
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            ctx.close();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        cancel();
+        if (account != null) {
+            account.setHeldBytes(0);
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        ctx.close();
+    }
+
+    /** Sends the result of the call as WebSocket frames. */
+    private record WebSocketResponse(ChannelHandlerContext ctx, boolean stream) implements GatewayResponse {
+        @Override
+        public void send(Message message, Runnable onSent) {
+            ByteBuf text = stream ? GatewayJson.result(message) : GatewayJson.message(message);
+            ctx.writeAndFlush(new TextWebSocketFrame(text)).addListener(written -> onSent.run());
+        }
+
+        @Override
+        public void refuse(Status status) {
+            send(GatewayJson.error(status));
+            close();
+        }
+
+        @Override
+        public void close(Status status, String explanation) {
+            if (!status.isOk()) {
+                send(stream ? GatewayJson.streamError(status, explanation) : GatewayJson.error(status, explanation));
+            }
+            close();
+        }
+
+        private void close() {
+            ctx.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE))
+                    .addListener(ChannelFutureListener.CLOSE);
+        }
+
+        private void send(ByteBuf text) {
+            ctx.writeAndFlush(new TextWebSocketFrame(text));
+        }
+
+        @Override
+        public boolean isWritable() {
+            return ctx.channel().isWritable();
+        }
+    }
+}

@@ -1,0 +1,289 @@
+package dev.pharos.server.api.grpc;
+
+import com.google.protobuf.Message;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.security.Authenticator;
+import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.server.network.Http2Call;
+import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.ChargedCall.Transport;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FieldCount;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.error.EtcdError;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.internal.PlatformDependent;
+import io.netty.util.internal.ThreadExecutorMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes and audits every request of every call, by the {@link AccessRules}, and charges the call's memory to its
+ * tenant. It must be the last interceptor.
+ *
+ * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it refuses a
+ * request, it catches up with the leader and checks once more.
+ */
+public final class AuthInterceptor implements ServerInterceptor {
+    private static final int MAX_FREE_TOKEN_CHARS = 1024;
+
+    private static final Set<EtcdError> LAG_ERRORS =
+            Set.of(EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
+
+    /** A service that answers a refused request inside its stream, which stays open. */
+    interface RefusalListener {
+        void onRefused(EtcdError error);
+    }
+
+    private final MemberContext member;
+    private final Authenticator authenticator;
+    private final @Nullable AuditLog auditLog;
+    private final AccessRules rules;
+    private final ChargedCall.Budgets budgets;
+
+    /**
+     * What calls may use.
+     *
+     * @param callMemory heap memory for open calls and what they hold
+     */
+    public record Limits(int maxTxnOperations, FairBudget callMemory) {}
+
+    /**
+     * Creates the interceptor for these services.
+     *
+     * @throws IllegalStateException if one of their methods has no access rule
+     */
+    public AuthInterceptor(
+            List<ServerServiceDefinition> services,
+            MemberContext member,
+            Authenticator authenticator,
+            Optional<AuditLog> auditLog,
+            Limits limits) {
+        this.member = member;
+        this.authenticator = authenticator;
+        this.auditLog = auditLog.orElse(null);
+        this.rules = new AccessRules(limits.maxTxnOperations());
+        this.budgets = new ChargedCall.Budgets(
+                limits.callMemory(),
+                new FairBudget(PlatformDependent.maxDirectMemory() / 4),
+                response -> response instanceof EncodedMessage encoded
+                        ? encoded.sizeBytes()
+                        : ((Message) response).getSerializedSize());
+        services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(rules::of));
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+        ClientCredentials credentials = authenticator.credentialsOf(call.getAttributes(), headers);
+        CallAudit audit = auditLog == null
+                ? null
+                : new CallAudit(auditLog, method.getFullMethodName(), credentials, member.auth());
+        Http2Call http2 = Http2Call.current();
+        EventExecutor loop =
+                Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);
+        Tenant tenant = credentials.tenant(member.auth());
+        ChargedCall<Q, A> charged = new ChargedCall<>(
+                call, tenant, budgets, http2 == null ? new Transport(call, loop, null) : http2.transport());
+        AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit);
+        if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
+            authorized.refuse(authorized.overdrawn());
+            return new ServerCall.Listener<>() {};
+        }
+        if (http2 != null) {
+            http2.admit(tenant);
+        }
+        Context context = charged.addTo(credentials.newContext());
+        Context previous = context.attach();
+        try {
+            return charged.listen(
+                    new AuthorizingListener<>(authorized, context, loop, next.startCall(authorized, headers)));
+        } catch (RuntimeException failure) {
+            charged.release();
+            throw failure;
+        } finally {
+            context.detach(previous);
+        }
+    }
+
+    /**
+     * Each connection may make one unary call at a time without a charge, so that strangers that fill the anonymous
+     * share keep nobody from logging in. A call of the gateway has a connection to itself.
+     */
+    private static boolean isFree(AuthorizedCall<?, ?> call, @Nullable Http2Call http2) {
+        return call.getMethodDescriptor().getType() == MethodType.UNARY
+                && call.credentials().token().length() <= MAX_FREE_TOKEN_CHARS
+                && (http2 == null || http2.tryTakeFreeCall(call.charged().account()));
+    }
+
+    /** Passes the allowed requests on. The service sees a refused call as a cancelled one. */
+    private final class AuthorizingListener<Q> extends ServerCall.Listener<Q> {
+        private final AuthorizedCall<Q, ?> call;
+        private final Context context;
+        private final ServerCall.Listener<Q> service;
+
+        /** The event loop of the call. A wait ends on a thread of Raft, which must not do the work of clients. */
+        private final Executor loop;
+
+        /**
+         * Orders gRPC's callbacks and the end of a wait, which comes from another thread. Null until the first wait.
+         */
+        private @Nullable SynchronizationContext serial;
+
+        private boolean isWaiting;
+        private boolean isHalfClosePending;
+        private boolean isCancelled;
+
+        AuthorizingListener(AuthorizedCall<Q, ?> call, Context context, Executor loop, ServerCall.Listener<Q> service) {
+            this.call = call;
+            this.context = context;
+            this.loop = loop;
+            this.service = service;
+        }
+
+        private void inOrder(Runnable step) {
+            if (serial == null) {
+                step.run();
+            } else {
+                serial.execute(step);
+            }
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            inOrder(() -> {
+                if (isWaiting) {
+                    // Streams ask for one request at a time, so this is the second request of a unary call.
+                    call.end(Status.INTERNAL.withDescription("Too many requests"), new Metadata());
+                    return;
+                }
+                identifyAgain();
+                if (!call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
+                    call.refuse(call.overdrawn());
+                    return;
+                }
+                Optional<RequestRejectedException> refusal = call.authorize(request);
+                if (refusal.isEmpty() || !mayBeDueToLag(refusal.get().error()) || !catchUp(request)) {
+                    deliver(request, refusal);
+                }
+            });
+        }
+
+        /** A member that lagged behind a login may know the token by now. */
+        private void identifyAgain() {
+            if (call.charged().account().tenant().isAnonymous()) {
+                call.charged().moveTo(call.credentials().tenant(member.auth()));
+            }
+        }
+
+        private boolean mayBeDueToLag(EtcdError error) {
+            return LAG_ERRORS.contains(error)
+                    || (error == EtcdError.INVALID_AUTH_TOKEN && authenticator.hasTokensInLog());
+        }
+
+        /** Starts to wait for the second check. Returns false if there will be none. */
+        private boolean catchUp(Q request) {
+            if (member.status().leader() == 0) {
+                return false;
+            }
+            if (serial == null) {
+                serial = new SynchronizationContext((thread, failure) ->
+                        call.end(GrpcResponder.toStatusException(failure).getStatus(), new Metadata()));
+            }
+            isWaiting = true;
+            call.charged().retain();
+            Future<?> unused = member.reads()
+                    .confirm()
+                    .whenCompleteAsync(
+                            (confirmed, failure) -> {
+                                call.charged().release();
+                                inOrder(() -> resume(request));
+                            },
+                            loop);
+            return true;
+        }
+
+        private void resume(Q request) {
+            isWaiting = false;
+            identifyAgain();
+            deliver(request, call.authorize(request));
+            if (isHalfClosePending) {
+                halfClose();
+            }
+        }
+
+        private void deliver(Q request, Optional<RequestRejectedException> refusal) {
+            if (isCancelled || call.isEnded()) {
+                return;
+            }
+            if (refusal.isEmpty()) {
+                service.onMessage(request);
+            } else if (service instanceof RefusalListener stream) {
+                call.auditWatch(refusal.get().error().toStatus());
+                stream.onRefused(refusal.get().error());
+            } else {
+                call.refuse(refusal.get());
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            inOrder(this::halfClose);
+        }
+
+        /**
+         * gRPC runs a method with a single request at this point, so this is where it needs the credentials. It holds
+         * the request back until then, so a client can't have it authorized early and run later.
+         */
+        private void halfClose() {
+            isHalfClosePending = isWaiting;
+            if (!isWaiting && !isCancelled && !call.isEnded()) {
+                call.startServing();
+                try {
+                    context.run(service::onHalfClose);
+                } catch (RuntimeException | Error failure) {
+                    call.stopServing();
+                    throw failure;
+                }
+            }
+        }
+
+        @Override
+        public void onReady() {
+            inOrder(service::onReady);
+        }
+
+        @Override
+        public void onCancel() {
+            inOrder(() -> {
+                isCancelled = true;
+                call.auditEnd(Status.CANCELLED);
+                service.onCancel();
+            });
+        }
+
+        @Override
+        public void onComplete() {
+            inOrder(call.isEnded() ? service::onCancel : service::onComplete);
+        }
+    }
+}

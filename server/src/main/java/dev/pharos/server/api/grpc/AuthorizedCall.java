@@ -1,0 +1,228 @@
+package dev.pharos.server.api.grpc;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Authorizer;
+import dev.pharos.kvstore.auth.UserPermissions;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
+import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.server.api.grpc.AccessRules.AccessRule;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.authpb.User;
+import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.pharos.wire.proto.etcdserverpb.PutResponse;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.v3electionpb.CampaignResponse;
+import dev.pharos.wire.proto.v3lockpb.LockResponse;
+import dev.pharos.wire.value.Bytes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call whose requests are authorized, and whose responses are held back if the caller has lost the permission in the
+ * meantime. A member applies a change of permissions before it shows later writes, so nothing that is written after a
+ * revocation reaches the caller. Thread-safe.
+ */
+final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
+    /** With this code, clients create their watches again, and only those that are no longer allowed fail. */
+    private static final Status PERMISSIONS_CHANGED = Status.UNAVAILABLE.withDescription(
+            "the user's permissions or password have changed; create the watches again");
+
+    /** What the objects of a list take for each of its bytes. */
+    private static final int RESPONSE_WEIGHT = 4;
+
+    private final ChargedCall<Q, A> charged;
+    private final MemberContext member;
+    private final AccessRule<Q> rule;
+    private final ClientCredentials credentials;
+    private final @Nullable CallAudit audit;
+
+    /** The state that was checked last. Guarded by {@code this}, like the fields below. */
+    private @Nullable AuthState checked;
+
+    private boolean isServing;
+    private @Nullable Q read;
+    private String watcher = "";
+    private Optional<ByteString> watcherPassword = Optional.empty();
+
+    /** Covers all watches that were created on this stream; null if there were none. */
+    private @Nullable UserPermissions watched;
+
+    AuthorizedCall(
+            ChargedCall<Q, A> call,
+            MemberContext member,
+            AccessRule<Q> rule,
+            ClientCredentials credentials,
+            @Nullable CallAudit audit) {
+        super(call);
+        this.charged = call;
+        this.member = member;
+        this.rule = rule;
+        this.credentials = credentials;
+        this.audit = audit;
+    }
+
+    /** Checks a request, and returns the refusal if it isn't allowed. */
+    synchronized Optional<RequestRejectedException> authorize(Q request) {
+        AuthState state = member.auth();
+        Authorizer authorizer = new Authorizer(state, member.applied().leases(), credentials);
+        boolean isAllowed = false;
+        try {
+            recheck(state);
+            if (state.isEnabled()) {
+                rule.check().accept(authorizer, request);
+            }
+            isAllowed = true;
+        } catch (RequestRejectedException refusal) {
+            return Optional.of(refusal);
+        } finally {
+            if (audit != null) {
+                audit.onRequest(request, authorizer, isAllowed);
+            }
+        }
+        read = rule.isRead().test(request) ? request : null;
+        if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
+            watcher = authorizer.user();
+            watcherPassword = passwordOfWatcher(state);
+            watched = state.permissionsOf(watcher);
+            auditWatch(Status.OK);
+        }
+        return Optional.empty();
+    }
+
+    // States are immutable, and each change creates a new one.
+    @SuppressWarnings("ReferenceEquality")
+    private void recheck(AuthState state) {
+        if (state == checked) {
+            return;
+        }
+        checked = state;
+        if (read != null) {
+            rule.check().accept(new Authorizer(state, member.applied().leases(), credentials), read);
+        }
+        if (watched != null
+                && (!state.permissionsOf(watcher).readsAllOf(watched)
+                        || !passwordOfWatcher(state).equals(watcherPassword))) {
+            end(PERMISSIONS_CHANGED, new Metadata());
+        }
+    }
+
+    private Optional<ByteString> passwordOfWatcher(AuthState state) {
+        return state.findUser(watcher).map(User::getPassword);
+    }
+
+    @Override
+    public synchronized void sendMessage(A message) {
+        try {
+            recheck(member.auth());
+            if (message instanceof LeaseTimeToLiveResponse lease) {
+                // The keys come from the leader, which may know more of them than this member has checked.
+                member.authorizer(credentials)
+                        .requireLeaseKeys(Access.READ, Lists.transform(lease.getKeysList(), Bytes::fromByteString));
+            }
+            if (isServing && message instanceof Message response && !tryHold(response)) {
+                throw overdrawn();
+            }
+        } catch (RequestRejectedException refusal) {
+            refuse(refusal);
+        }
+        if (audit != null) {
+            audit.onResponse(message);
+        }
+        stopServing();
+        super.sendMessage(message);
+    }
+
+    /** A long response stays in the heap until the client reads it. Those of writes have their memory already. */
+    private boolean tryHold(Message response) {
+        return response instanceof PutResponse
+                || response instanceof DeleteRangeResponse
+                || response instanceof TxnResponse
+                || response instanceof LockResponse
+                || response instanceof CampaignResponse
+                || response.getSerializedSize() <= ResponseMemoryBudget.UNCOUNTED_BYTES
+                || charged.account().tryCharge((long) RESPONSE_WEIGHT * response.getSerializedSize());
+    }
+
+    ClientCredentials credentials() {
+        return credentials;
+    }
+
+    ChargedCall<Q, A> charged() {
+        return charged;
+    }
+
+    RequestRejectedException overdrawn() {
+        return new RequestRejectedException(
+                EtcdError.TOO_MANY_REQUESTS,
+                "the open calls and watches of " + charged.account().tenant()
+                        + " fill its share of the member's memory; end some, or raise PHAROS_HEAP");
+    }
+
+    /** The service holds the request of a unary call until it responds, also if the client cancels the call. */
+    synchronized void startServing() {
+        if (getMethodDescriptor().getType() == MethodType.UNARY) {
+            isServing = true;
+            charged.retain();
+        }
+        if (getMethodDescriptor()
+                .getFullMethodName()
+                .equals(AuthGrpc.getAuthenticateMethod().getFullMethodName())) {
+            // A whole fleet may log in at once. The authenticator has a limit of its own, and throttles failures.
+            charged.moveTo(new Tenant(Tenant.Kind.ADDRESS, credentials.address()));
+        }
+    }
+
+    synchronized void stopServing() {
+        if (isServing) {
+            isServing = false;
+            charged.release();
+        }
+    }
+
+    void refuse(RequestRejectedException refusal) {
+        StatusRuntimeException error = rule.toStatus().apply(refusal);
+        end(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+    }
+
+    @Override
+    void end(Status status, Metadata trailers) {
+        auditEnd(status);
+        super.end(status, trailers);
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+        auditEnd(status);
+        read = null;
+        stopServing();
+        super.close(status, trailers);
+    }
+
+    void auditWatch(Status status) {
+        if (audit != null) {
+            audit.write(status);
+        }
+    }
+
+    void auditEnd(Status status) {
+        if (audit != null) {
+            audit.onEnd(status);
+        }
+    }
+}

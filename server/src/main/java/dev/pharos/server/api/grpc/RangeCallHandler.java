@@ -1,0 +1,171 @@
+package dev.pharos.server.api.grpc;
+
+import dev.pharos.kvstore.model.RangeQuery;
+import dev.pharos.kvstore.model.RangeQuery.Content;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.FrozenView;
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.mvcc.read.RangeScan;
+import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.kvstore.operations.OperationListener.Read;
+import dev.pharos.kvstore.operations.ReadCost;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.kvstore.validation.RangeQueryMapper;
+import dev.pharos.kvstore.validation.RequestValidator;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.value.Bytes;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Handles {@code Range} and {@code RangeStream}. Small ranges are read on the calling thread. Larger ones are read on a
+ * worker thread, and while they are being sent, unless they must be sorted.
+ */
+public final class RangeCallHandler {
+    /** Reading and writing a range of this size takes about a millisecond, which is acceptable on an event loop. */
+    private static final int MAX_INLINE_PAIRS = 2000;
+
+    private static final long MAX_INLINE_BYTES = 1 << 20;
+
+    private final KvOperations kv;
+    private final FairExecutor workers;
+    private final int chunkBytes;
+
+    /**
+     * Creates the handler.
+     *
+     * @param chunkBytes the approximate size of the chunks of a streamed range
+     */
+    public RangeCallHandler(KvOperations kv, FairExecutor workers, int chunkBytes) {
+        this.kv = kv;
+        this.workers = workers;
+        this.chunkBytes = chunkBytes;
+    }
+
+    void range(RangeRequest request, StreamObserver<EncodedMessage> call) {
+        GrpcResponder.send(call, () -> respondWhole(request, call));
+    }
+
+    private CompletionStage<EncodedMessage> respondWhole(RangeRequest request, StreamObserver<EncodedMessage> call) {
+        MemoryReservation reservation = GrpcResponder.trackMemory(kv.responseMemory(), call);
+        RequestValidator.validateRange(request);
+        return kv.measure(Read.RANGE, () -> {
+            CompletableFuture<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()));
+            return readIndex.isDone() && !readIndex.isCompletedExceptionally()
+                    ? read(request, reservation)
+                    : readIndex.thenCompose(ready -> read(request, reservation));
+        });
+    }
+
+    private CompletionStage<EncodedMessage> read(RangeRequest request, MemoryReservation reservation) {
+        RangeQuery query = RangeQueryMapper.of(request);
+        ReadView view = kv.view();
+        ResponseHeader header = kv.member().header(view.revision());
+        Optional<EncodedMessage> built = Optional.empty();
+        if (query.range().isSingle() || ReadCost.isLookup(query, view)) {
+            built = Optional.of(new RangeResponseMessage(header, view.range(query)));
+        } else if (ReadCost.inKeyOrder(query) && ReadCost.isNewest(query, view)) {
+            built = readInline(query, view, header);
+        }
+        if (built.isPresent() && tryHold(built.get().sizeBytes(), reservation)) {
+            return CompletableFuture.completedFuture(built.get());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> readOnWorker(query, view, header, reservation), workers.of(reservation.tenant()));
+    }
+
+    /** A response that is built stays in the heap until the client reads it. Without room, it is read again later. */
+    private static boolean tryHold(long bytes, MemoryReservation reservation) {
+        if (bytes <= ResponseMemoryBudget.UNCOUNTED_BYTES) {
+            return true;
+        }
+        boolean hasRoom = reservation.tryAcquire(bytes);
+        if (hasRoom) {
+            reservation.responseBuilt();
+        }
+        return hasRoom;
+    }
+
+    /** Returns the response if the range is small. The size of a range is only known after reading it. */
+    private static Optional<EncodedMessage> readInline(RangeQuery query, ReadView view, ResponseHeader header) {
+        if (ReadCost.maxPairs(query, view) > MAX_INLINE_PAIRS) {
+            return Optional.empty();
+        }
+        RangeScan scan = view.scan(query);
+        List<Bytes> pairs = scan.isEnded() ? List.of() : scan.next(MAX_INLINE_PAIRS, MAX_INLINE_BYTES);
+        return scan.isEnded()
+                ? Optional.of(RangeChunkMessage.last(pairs, header, scan.hasMore(), scan.count()))
+                : Optional.empty();
+    }
+
+    private EncodedMessage readOnWorker(
+            RangeQuery query, ReadView view, ResponseHeader header, MemoryReservation reservation) {
+        if (query.content() == Content.COUNT_ONLY) {
+            return new RangeResponseMessage(header, view.range(query));
+        }
+        if (ReadCost.inKeyOrder(query)) {
+            return readWhileSending(query);
+        }
+        // A sorted range is in memory as a whole before it is sent.
+        reservation.acquire(ReadCost.bytes(query, view));
+        try {
+            return new RangeResponseMessage(header, view.range(query));
+        } finally {
+            reservation.responseBuilt();
+        }
+    }
+
+    private EncodedMessage readWhileSending(RangeQuery query) {
+        FrozenView frozen = kv.freeze();
+        try {
+            ReadView view = frozen.view();
+            LargeRangeResponseMessage response = new LargeRangeResponseMessage(
+                    kv.member().header(view.revision()), view.size(query), view.scan(query), frozen::close);
+            if (response.sizeBytes() > Integer.MAX_VALUE) {
+                throw ReadCost.tooLarge(response.sizeBytes(), Integer.MAX_VALUE);
+            }
+            return response;
+        } catch (RuntimeException failure) {
+            frozen.close();
+            throw failure;
+        }
+    }
+
+    void stream(RangeRequest request, StreamObserver<EncodedMessage> call) {
+        ServerCallStreamObserver<EncodedMessage> streaming = (ServerCallStreamObserver<EncodedMessage>) call;
+        GrpcResponder.ignoreCancellation(call);
+        try {
+            RequestValidator.validateRangeStream(request);
+        } catch (RequestRejectedException rejectedException) {
+            call.onError(GrpcResponder.toStatusException(rejectedException));
+            return;
+        }
+        RangeQuery query = RangeQueryMapper.of(request);
+        if (!ReadCost.inKeyOrder(query)) {
+            // Sorting needs the whole range in memory, so sending it in chunks saves nothing.
+            GrpcResponder.send(call, () -> respondWhole(request, call).thenApply(RangeStreamCall::asSingleChunk));
+            return;
+        }
+        Executor worker = workers.of(ChargedCall.currentAccount().tenant());
+        RangeStreamCall streamCall = new RangeStreamCall(kv, query, streaming, worker, chunkBytes);
+        streaming.setOnReadyHandler(streamCall::sendMore);
+        CompletionStage<Void> readIndex = kv.awaitFreshness(Freshness.of(request.getSerializable()));
+        readIndex.whenComplete((ready, failure) -> {
+            if (failure == null) {
+                streamCall.start();
+            } else {
+                call.onError(GrpcResponder.toStatusException(failure));
+            }
+        });
+    }
+}

@@ -1,0 +1,61 @@
+package dev.pharos.server.api.grpc;
+
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import java.util.function.Supplier;
+
+/** The gRPC service {@code etcdserverpb.Watch}. */
+public final class WatchService extends WatchGrpc.WatchImplBase {
+    private static final MethodDescriptor<WatchRequest, EncodedMessage> WATCH =
+            EncodedMessageMarshaller.withEncodedResponse(WatchGrpc.getWatchMethod());
+
+    private final WatchHub hub;
+    private final Supplier<ResponseOrigin> origin;
+
+    public WatchService(WatchHub hub, Supplier<ResponseOrigin> origin) {
+        this.hub = hub;
+        this.origin = origin;
+    }
+
+    public ServerServiceDefinition definition() {
+        return new ServiceOverride(super.bindService())
+                .replace(WATCH, handler())
+                .build();
+    }
+
+    /** A handler of its own instead of the generated one, because the stream depends on the metadata of the call. */
+    private ServerCallHandler<WatchRequest, EncodedMessage> handler() {
+        return new ServerCallHandler<>() {
+            @Override
+            public ServerCall.Listener<WatchRequest> startCall(
+                    ServerCall<WatchRequest, EncodedMessage> call, Metadata headers) {
+                return openWatchStream(call, headers);
+            }
+        };
+    }
+
+    private ServerCall.Listener<WatchRequest> openWatchStream(
+            ServerCall<WatchRequest, EncodedMessage> call, Metadata headers) {
+        LeaderRequirement need = ClientMetadataInterceptor.wantsLeader(headers)
+                ? LeaderRequirement.NEEDED
+                : LeaderRequirement.NOT_NEEDED;
+        WatchCall watch = new WatchCall(call, origin);
+        try {
+            watch.start(hub.openStream(watch, new WatchStreamOptions(need, ChargedCall.currentAccount())));
+        } catch (RequestRejectedException rejectedException) {
+            call.close(rejectedException.error().toStatus(), new Metadata());
+        }
+        return watch.requestListener();
+    }
+}

@@ -1,0 +1,157 @@
+package dev.pharos.server.api.http;
+
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpConnection;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.network.http.RequestHead;
+import dev.pharos.server.api.gateway.JsonGateway;
+import dev.pharos.server.observation.health.HealthListener;
+import dev.pharos.server.observation.health.HealthPage;
+import dev.pharos.server.observation.health.MemberHealthSource;
+import dev.pharos.server.observation.health.ProbeHandlers;
+import dev.pharos.server.observation.health.VersionPage;
+import dev.pharos.server.network.HttpPipeline;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.wire.internal.budget.FairExecutor;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes HTTP/1.1 requests to the pages for monitoring, the JSON gateway, the v2 API and the console. Each kind of
+ * listener has its own router. Immutable.
+ */
+public final class HttpRouter implements RequestHandler {
+    private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String VARS_TYPE = "application/json; charset=utf-8";
+    private static final String COMMON_NAME_IGNORED =
+            "CommonName of client sending a request against gateway will be ignored and not used as expected";
+    private static final String PROMETHEUS = "/sd/prometheus";
+    private static final String V2 = "/v2/";
+    private static final String GATEWAY = "/v3/";
+    private static final String BETA_GATEWAY = "/v3beta/";
+
+    private final Map<String, RequestHandler> pages;
+    private final Optional<JsonGateway> gateway;
+    private final Optional<RequestHandler> v2;
+    private final Optional<RequestHandler> console;
+    private final HttpAccessPolicy access;
+
+    private HttpRouter(
+            Map<String, RequestHandler> pages,
+            Optional<JsonGateway> gateway,
+            Optional<RequestHandler> v2,
+            Optional<RequestHandler> console,
+            HttpAccessPolicy access) {
+        this.console = console;
+        this.v2 = v2;
+        this.pages = Map.copyOf(pages);
+        this.gateway = gateway;
+        this.access = access;
+    }
+
+    /**
+     * The sources of the monitoring pages.
+     *
+     * @param executor writes slow pages; rejects them when it is overloaded
+     */
+    public record Monitoring(
+            MemberHealthSource member, HealthListener listener, PageContent metrics, FairExecutor executor) {}
+
+    /** Creates the router for client URLs. Without a gateway, its paths return 404. */
+    public static HttpRouter forClients(Monitoring monitoring, Optional<JsonGateway> gateway, HttpAccessPolicy access) {
+        Map<String, RequestHandler> pages = monitoringPages(monitoring);
+        pages.put("/version", new VersionPage(monitoring.member()));
+        pages.put("/debug/vars", new BackgroundPageHandler(VARS_TYPE, DebugVars::write, monitoring.executor()));
+        return new HttpRouter(pages, gateway, Optional.empty(), Optional.empty(), access);
+    }
+
+    /** Creates the router for metrics URLs, which serve only the monitoring pages. */
+    public static RequestHandler forMonitoring(Monitoring monitoring, Set<String> ownHosts) {
+        Map<String, RequestHandler> pages = monitoringPages(monitoring);
+        return HttpAccessPolicy.forPrograms(
+                ownHosts, exchange -> handle(exchange, pages.get(exchange.head().path())));
+    }
+
+    /** Returns a router that also passes the requests under {@code /v2/} to a handler. */
+    public HttpRouter withV2(RequestHandler handler) {
+        return new HttpRouter(pages, gateway, Optional.of(handler), console, access);
+    }
+
+    /** Returns a router that also passes the requests for the console and for Prometheus' discovery to a handler. */
+    public HttpRouter withConsole(RequestHandler handler) {
+        return new HttpRouter(pages, gateway, v2, Optional.of(handler), access);
+    }
+
+    private static Map<String, RequestHandler> monitoringPages(Monitoring monitoring) {
+        Map<String, RequestHandler> pages =
+                new HashMap<>(new ProbeHandlers(monitoring.member(), monitoring.listener()).pages());
+        pages.put("/health", new HealthPage(monitoring.member(), monitoring.listener()));
+        pages.put("/metrics", new BackgroundPageHandler(METRICS_TYPE, monitoring.metrics(), monitoring.executor()));
+        return pages;
+    }
+
+    /**
+     * The handlers for a listener.
+     *
+     * @param budget memory for incomplete requests
+     */
+    public HttpPipeline pipeline(ReceiveBudget budget) {
+        return pipeline -> HttpConnection.install(pipeline, this, budget);
+    }
+
+    @Override
+    public ExchangeListener handle(HttpServerExchange exchange) {
+        if (access.refuseHost(exchange)) {
+            return ExchangeListener.IGNORING;
+        }
+        // The console keeps all other origins out by itself, also behind a proxy, and whatever --cors says.
+        if (console.isPresent() && isForConsole(exchange.head())) {
+            return !exchange.head().path().equals(PROMETHEUS) && access.refuseForeignHost(exchange)
+                    ? ExchangeListener.IGNORING
+                    : console.get().handle(exchange);
+        }
+        if (access.refuseOrigin(exchange)) {
+            return ExchangeListener.IGNORING;
+        }
+        access.addCorsHeaders(exchange);
+        if (exchange.head().method().equals("OPTIONS")) {
+            exchange.respond(CompleteHttpResponse.empty(200));
+            return ExchangeListener.IGNORING;
+        }
+        return route(exchange);
+    }
+
+    /** Browsers that ask for the root are led to the console. Programs get etcd's 404. */
+    private static boolean isForConsole(RequestHead head) {
+        String path = head.path();
+        return (path.equals("/") && head.header("Accept").orElse("").contains("text/html"))
+                || path.startsWith("/ui/")
+                || path.equals("/ui")
+                || path.equals(PROMETHEUS);
+    }
+
+    private ExchangeListener route(HttpServerExchange exchange) {
+        String path = exchange.head().path();
+        if (gateway.isPresent() && (path.startsWith(GATEWAY) || path.startsWith(BETA_GATEWAY))) {
+            if (exchange.tlsSession().filter(access.namesUser()).isPresent()) {
+                exchange.respond(CompleteHttpResponse.error(400, COMMON_NAME_IGNORED));
+                return ExchangeListener.IGNORING;
+            }
+            return gateway.get().begin(exchange, GATEWAY + path.substring(path.indexOf('/', 1) + 1));
+        }
+        return handle(exchange, path.startsWith(V2) ? v2.orElse(null) : pages.get(path));
+    }
+
+    private static ExchangeListener handle(HttpServerExchange exchange, @Nullable RequestHandler page) {
+        if (page != null) {
+            return page.handle(exchange);
+        }
+        exchange.respond(CompleteHttpResponse.notFound());
+        return ExchangeListener.IGNORING;
+    }
+}

@@ -1,0 +1,242 @@
+package dev.pharos.server.api.locks;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.KeyRange;
+import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to acquire a lock or to win an election: enqueues a key and waits until it is the oldest. All steps run
+ * in one synchronization context, so the fields need no lock.
+ *
+ * <p>If the attempt fails or is canceled before that, it deletes its key.
+ */
+final class AcquisitionAttempt {
+    /** TTL of the lease that is created for a caller that brings none. */
+    static final long TTL_SECONDS = 60;
+
+    private final LocalKvClient store;
+    private final QueueEntry entry;
+    private final CompletableFuture<Acquired> outcome = new CompletableFuture<>();
+    private final SynchronizationContext syncContext = new SynchronizationContext((thread, bug) -> fail(bug));
+
+    private boolean done;
+
+    /** The caller is charged for its value until the outcome is there, so that waits for this. */
+    private CompletionStage<?> enqueuing = CompletableFuture.completedFuture(null);
+
+    private @Nullable QueuedKey queuedKey;
+    private final List<LocalKvClient.OpenWatch> watches = new ArrayList<>();
+    /** Number of checks so far. Events from watches that were opened before the last check are ignored. */
+    private int checks;
+
+    /** What happens to the value of a key that the lease has enqueued before. */
+    enum ExistingValue {
+        KEEP,
+        REPLACE
+    }
+
+    /** What to enqueue. With lease 0, a lease is created that nobody renews. */
+    record QueueEntry(LockQueueKeys keys, long lease, ByteString value, ExistingValue existingValue) {}
+
+    /**
+     * The key is the oldest in the queue.
+     *
+     * @param enqueueHeader the response header of the enqueuing transaction
+     * @param acquireHeader the header of the response that showed the key as the oldest
+     */
+    record Acquired(QueuedKey key, long lease, ResponseHeader enqueueHeader, ResponseHeader acquireHeader) {}
+
+    private record Enqueued(long lease, ResponseHeader header) {}
+
+    private AcquisitionAttempt(LocalKvClient store, QueueEntry entry) {
+        this.store = store;
+        this.entry = entry;
+    }
+
+    static CancellableResult<Acquired> start(LocalKvClient store, QueueEntry entry) {
+        AcquisitionAttempt attempt = new AcquisitionAttempt(store, entry);
+        attempt.syncContext.execute(attempt::ensureLease);
+        return new CancellableResult<>(attempt.outcome, attempt::cancel);
+    }
+
+    private void cancel() {
+        syncContext.execute(() -> fail(EtcdError.CONTEXT_CANCELED.toException()));
+    }
+
+    private void ensureLease() {
+        if (entry.lease() != 0) {
+            enqueue(entry.lease());
+        } else {
+            onResult(store.grantLease(TTL_SECONDS), granted -> enqueue(granted.getID()));
+        }
+    }
+
+    private void enqueue(long lease) {
+        ByteString key = entry.keys().keyOf(lease);
+        enqueuing = store.txn(entry.keys().enqueueRequest(key, entry.value(), lease))
+                .whenComplete((response, failure) -> syncContext.execute(() -> {
+                    if (failure != null) {
+                        fail(failure);
+                    } else {
+                        onEnqueued(new Enqueued(lease, response.getHeader()), key, response);
+                    }
+                }))
+                // Drops the response: it has the value of the lock's owner, which a waiter isn't charged for.
+                .thenRun(() -> {});
+    }
+
+    private void onEnqueued(Enqueued enqueued, ByteString key, TxnResponse response) {
+        KeyValue existing = response.getSucceeded()
+                ? KeyValue.getDefaultInstance()
+                : response.getResponses(0).getResponseRange().getKvs(0);
+        QueuedKey own = new QueuedKey(
+                key, response.getSucceeded() ? response.getHeader().getRevision() : existing.getCreateRevision());
+        if (done) {
+            if (response.getSucceeded()) {
+                deleteKey(own);
+            }
+            return;
+        }
+        queuedKey = own;
+        List<KeyValue> first = response.getResponses(1).getResponseRange().getKvsList();
+        boolean isFirst = first.isEmpty() || first.get(0).getCreateRevision() == own.createRevision();
+        Runnable next = isFirst
+                ? () -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), enqueued.header()))
+                : () -> check(enqueued, own);
+        boolean needsUpdate = !response.getSucceeded()
+                && entry.existingValue() == ExistingValue.REPLACE
+                && !existing.getValue().equals(entry.value());
+        if (needsUpdate) {
+            replaceValue(own, enqueued.lease(), next);
+        } else {
+            next.run();
+        }
+    }
+
+    private void replaceValue(QueuedKey own, long lease, Runnable next) {
+        onResult(store.txn(own.updateRequest(entry.value(), lease)), response -> {
+            if (response.getSucceeded()) {
+                next.run();
+            } else {
+                fail(new RequestRejectedException(EtcdError.ELECTION_NOT_LEADER));
+            }
+        });
+    }
+
+    private void check(Enqueued enqueued, QueuedKey own) {
+        checks++;
+        onResult(store.txn(entry.keys().checkRequest(own)), response -> {
+            List<KeyValue> older = response.getResponses(0).getResponseRange().getKvsList();
+            List<KeyValue> current = response.getResponses(1).getResponseRange().getKvsList();
+            if (current.isEmpty() || current.get(0).getCreateRevision() != own.createRevision()) {
+                fail(new RequestRejectedException(EtcdError.LOCK_SESSION_EXPIRED));
+            } else if (older.isEmpty()) {
+                succeed(new Acquired(own, enqueued.lease(), enqueued.header(), response.getHeader()));
+            } else {
+                long fromRevision = response.getHeader().getRevision() + 1;
+                Runnable check = () -> check(enqueued, own);
+                watch(LockQueueKeys.rangeOf(older.get(0)), fromRevision, check);
+                watch(LockQueueKeys.rangeOf(current.get(0)), fromRevision, check);
+            }
+        });
+    }
+
+    private void watch(KeyRange range, long fromRevision, Runnable check) {
+        watches.add(store.watch(range, fromRevision, new DeleteWatcher(checks, check)));
+    }
+
+    /** Repeats the check when a watched key is deleted, or when a compaction may have hidden the deletion. */
+    private final class DeleteWatcher implements LocalKvClient.Watcher {
+        private final int openedAtCheck;
+        private final Runnable check;
+
+        DeleteWatcher(int openedAtCheck, Runnable check) {
+            this.openedAtCheck = openedAtCheck;
+            this.check = check;
+        }
+
+        @Override
+        public void onEvents(List<Event> events) {
+            if (events.stream().anyMatch(event -> event.getType() == Event.EventType.DELETE)) {
+                syncContext.execute(this::recheck);
+            }
+        }
+
+        @Override
+        public void onCanceled(long compactRevision, String reason) {
+            syncContext.execute(() -> {
+                if (compactRevision > 0) {
+                    recheck();
+                } else if (openedAtCheck == checks) {
+                    fail(Status.UNKNOWN.withDescription(reason).asRuntimeException());
+                }
+            });
+        }
+
+        private void recheck() {
+            if (!done && openedAtCheck == checks) {
+                closeWatches();
+                check.run();
+            }
+        }
+    }
+
+    private void closeWatches() {
+        watches.forEach(LocalKvClient.OpenWatch::close);
+        watches.clear();
+    }
+
+    private void succeed(Acquired acquired) {
+        done = true;
+        outcome.complete(acquired);
+    }
+
+    private void fail(Throwable failure) {
+        if (done) {
+            return;
+        }
+        done = true;
+        closeWatches();
+        if (queuedKey == null) {
+            enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));
+        } else {
+            deleteKey(queuedKey).whenComplete((deleted, ignored) -> outcome.completeExceptionally(failure));
+        }
+    }
+
+    /** Deletes the key. If that fails, the key disappears when its lease expires. */
+    private CompletionStage<?> deleteKey(QueuedKey own) {
+        try {
+            return store.txn(own.deleteRequest());
+        } catch (RuntimeException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    private <R> void onResult(CompletionStage<R> stage, Consumer<R> next) {
+        stage.whenComplete((response, failure) -> syncContext.execute(() -> {
+            if (done) {
+                return;
+            }
+            if (failure != null) {
+                fail(failure);
+            } else {
+                next.accept(response);
+            }
+        }));
+    }
+}

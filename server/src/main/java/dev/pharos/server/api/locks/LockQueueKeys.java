@@ -1,0 +1,124 @@
+package dev.pharos.server.api.locks;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+
+/**
+ * The queue of a lock or an election: the keys with the prefix {@code name/}. The oldest key by create revision holds
+ * the lock.
+ */
+record LockQueueKeys(ByteString name) {
+    private static final ByteString SLASH = ByteString.copyFromUtf8("/");
+
+    ByteString prefix() {
+        return name.concat(SLASH);
+    }
+
+    KeyRange range() {
+        return KeyRange.prefix(Bytes.fromByteString(prefix()));
+    }
+
+    /** The key of a lease; a negative lease ID has a sign before its hexadecimal digits. */
+    ByteString keyOf(long lease) {
+        String digits = lease < 0 ? "-" + Long.toHexString(-lease) : Long.toHexString(lease);
+        return prefix().concat(ByteString.copyFromUtf8(digits));
+    }
+
+    RangeRequest oldestKeyRequest() {
+        return requestByAge(RangeRequest.SortOrder.ASCEND).build();
+    }
+
+    private RangeRequest.Builder requestByAge(RangeRequest.SortOrder order) {
+        KeyRange range = range();
+        return RangeRequest.newBuilder()
+                .setKey(range.key().toByteString())
+                .setRangeEnd(range.rangeEnd().toByteString())
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(order)
+                .setLimit(1);
+    }
+
+    /**
+     * Puts the key if it doesn't exist. The response contains the existing pair, if there was one, and the oldest key.
+     */
+    TxnRequest enqueueRequest(ByteString key, ByteString value, long lease) {
+        return TxnRequest.newBuilder()
+                .addCompare(compareCreateRevision(key, 0))
+                .addSuccess(put(key, value, lease))
+                .addSuccess(toOperation(oldestKeyRequest()))
+                .addFailure(toOperation(keyRequest(key)))
+                .addFailure(toOperation(oldestKeyRequest()))
+                .build();
+    }
+
+    /** Reads the key right before this one in the queue, and this key itself, at one revision. */
+    TxnRequest checkRequest(QueuedKey key) {
+        // No key is created at revision 1, so the limit is never 0, which would mean no limit.
+        RangeRequest older = requestByAge(RangeRequest.SortOrder.DESCEND)
+                .setMaxCreateRevision(key.createRevision() - 1)
+                .build();
+        return TxnRequest.newBuilder()
+                .addSuccess(toOperation(older))
+                .addSuccess(toOperation(keyRequest(key.key())))
+                .build();
+    }
+
+    /**
+     * A queued key, identified by its create revision: the same key with another create revision belongs to another
+     * owner.
+     */
+    record QueuedKey(ByteString key, long createRevision) {
+        TxnRequest updateRequest(ByteString value, long lease) {
+            return TxnRequest.newBuilder()
+                    .addCompare(compareCreateRevision(key, createRevision))
+                    .addSuccess(put(key, value, lease))
+                    .build();
+        }
+
+        /** Deletes the key if it is still the same. */
+        TxnRequest deleteRequest() {
+            RequestOp.Builder delete = RequestOp.newBuilder();
+            delete.getRequestDeleteRangeBuilder().setKey(key);
+            return TxnRequest.newBuilder()
+                    .addCompare(compareCreateRevision(key, createRevision))
+                    .addSuccess(delete)
+                    .build();
+        }
+    }
+
+    /** Returns the key of a pair as a copy. The original may share its memory with the value, which isn't charged. */
+    static KeyRange rangeOf(KeyValue pair) {
+        return KeyRange.single(Bytes.wrapUnsafe(pair.getKey().toByteArray()));
+    }
+
+    private static RangeRequest keyRequest(ByteString key) {
+        return RangeRequest.newBuilder().setKey(key).build();
+    }
+
+    private static Compare compareCreateRevision(ByteString key, long revision) {
+        return Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.CREATE)
+                .setResult(Compare.CompareResult.EQUAL)
+                .setCreateRevision(revision)
+                .build();
+    }
+
+    private static RequestOp put(ByteString key, ByteString value, long lease) {
+        return RequestOp.newBuilder()
+                .setRequestPut(
+                        PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
+                .build();
+    }
+
+    private static RequestOp toOperation(RangeRequest request) {
+        return RequestOp.newBuilder().setRequestRange(request).build();
+    }
+}

@@ -1,0 +1,112 @@
+package dev.pharos.server.api.v2;
+
+import dev.pharos.kvstore.operations.ClusterOperations;
+import dev.pharos.kvstore.operations.V2Operations;
+import dev.pharos.server.security.Authenticator;
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.wire.internal.budget.FairExecutor;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles the requests under {@code /v2/}. Thread-safe. */
+public final class V2Api implements RequestHandler, AutoCloseable {
+
+    /** The limit for the JSON of a member, a user or a role. */
+    private static final int MAX_JSON_BYTES = 64 * 1024;
+
+    /** In a form, each byte of a value may take three. */
+    private static final int FORM_BYTES_PER_BYTE = 3;
+
+    /**
+     * The parts of the member that the API uses.
+     *
+     * @param readers the threads that list directories
+     * @param responseBytes the memory for responses that clients haven't read yet
+     */
+    public record Context(
+            V2Operations keys,
+            ClusterOperations cluster,
+            V2PeerStatistics peers,
+            Authenticator authenticator,
+            Optional<AuditLog> auditLog,
+            FairExecutor readers,
+            int maxRequestBytes,
+            long responseBytes) {}
+
+    /** Handles a request when its body has arrived. May throw whatever {@link V2Call#fail} can report. */
+    @FunctionalInterface
+    interface Handler {
+        void handle(V2Call call, byte[] body);
+    }
+
+    /** The handler of a path and of all below it. */
+    record Route(String path, List<String> methods, int maxBodyBytes, Handler handler) {
+
+        boolean matches(String requested) {
+            return requested.startsWith(path)
+                    && (requested.length() == path.length() || requested.charAt(path.length()) == '/');
+        }
+    }
+
+    private final V2KeysHandler keys;
+    private final V2AuthHandler auth;
+    private final List<Route> routes;
+    private final V2Call.Shared shared;
+
+    public V2Api(Context context) {
+        V2UserStore users = new V2UserStore(context.keys());
+        V2MembersHandler members = new V2MembersHandler(context.keys().member(), context.cluster());
+        this.keys = new V2KeysHandler(context.keys(), context.readers(), context.responseBytes());
+        this.auth = new V2AuthHandler(users, context.authenticator());
+        V2StatsHandler stats = new V2StatsHandler(context.keys(), context.peers(), this::watchCount);
+        int maxFormBytes =
+                (int) Math.min(Integer.MAX_VALUE / 2, (long) FORM_BYTES_PER_BYTE * context.maxRequestBytes());
+        this.routes = List.of(
+                new Route(V2KeyRequest.PATH, List.of("HEAD", "GET", "PUT", "POST", "DELETE"), maxFormBytes, keys),
+                new Route(V2MembersHandler.PATH, List.of("GET", "POST", "DELETE", "PUT"), MAX_JSON_BYTES, members),
+                new Route("/v2/machines", List.of("GET", "HEAD"), MAX_JSON_BYTES, members::listClientUrls),
+                new Route("/v2/stats", List.of("GET"), MAX_JSON_BYTES, stats),
+                new Route("/v2/auth", List.of("GET", "PUT", "DELETE"), MAX_JSON_BYTES, auth));
+        this.shared = new V2Call.Shared(
+                new V2Authorizer(context.keys(), users, context.authenticator()),
+                context.auditLog(),
+                new ReceiveBudget(context.responseBytes()),
+                Long.toHexString(
+                        context.keys().member().applied().headerFactory().clusterId()));
+    }
+
+    @Override
+    public ExchangeListener handle(HttpServerExchange exchange) {
+        for (Route route : routes) {
+            if (route.matches(exchange.head().path())) {
+                if (route.methods().contains(exchange.head().method())) {
+                    return V2Call.begin(exchange, route, shared);
+                }
+                exchange.respond(CompleteHttpResponse.methodNotAllowed(String.join(",", route.methods())));
+                return ExchangeListener.IGNORING;
+            }
+        }
+        exchange.respond(CompleteHttpResponse.notFound());
+        return ExchangeListener.IGNORING;
+    }
+
+    /** The number of open watches. */
+    public int watchCount() {
+        return keys.watchCount();
+    }
+
+    /** Ends the watches, so that their clients go to another member. */
+    public void endWatches() {
+        keys.endWatches();
+    }
+
+    @Override
+    public void close() {
+        auth.close();
+    }
+}

@@ -1,0 +1,94 @@
+package dev.pharos.server.api.v2;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the JSON of members, users and roles as Go does: names match in any case, and null is the same as a missing
+ * field. A field of the wrong type throws a {@link V2HttpException}.
+ */
+record V2JsonFields(JsonObject json) {
+
+    static V2JsonFields parse(byte[] text) {
+        try {
+            return new V2JsonFields(as(JsonObject.class, JsonParser.parseString(new String(text, UTF_8))));
+        } catch (JsonParseException malformed) {
+            throw invalid();
+        }
+    }
+
+    private static V2HttpException invalid() {
+        return new V2HttpException(400, "Invalid JSON in request body.");
+    }
+
+    private static <T> T as(Class<T> type, JsonElement value) {
+        if (!type.isInstance(value)) {
+            throw invalid();
+        }
+        return type.cast(value);
+    }
+
+    private Optional<JsonElement> field(String name) {
+        return json.entrySet().stream()
+                .filter(field -> field.getKey().equalsIgnoreCase(name)
+                        && !field.getValue().isJsonNull())
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    String text(String name) {
+        return field(name).map(V2JsonFields::text).orElse("");
+    }
+
+    private static String text(JsonElement value) {
+        if (!as(JsonPrimitive.class, value).isString()) {
+            throw invalid();
+        }
+        return value.getAsString();
+    }
+
+    List<String> texts(String name) {
+        List<String> texts = textsOrNull(name);
+        return texts == null ? List.of() : texts;
+    }
+
+    @Nullable
+    List<String> textsOrNull(String name) {
+        return field(name)
+                .map(list -> as(JsonArray.class, list).asList().stream()
+                        .map(V2JsonFields::text)
+                        .toList())
+                .orElse(null);
+    }
+
+    V2JsonFields object(String name) {
+        return new V2JsonFields(
+                field(name).map(value -> as(JsonObject.class, value)).orElseGet(JsonObject::new));
+    }
+
+    static JsonElement array(@Nullable List<String> texts) {
+        if (texts == null) {
+            return JsonNull.INSTANCE;
+        }
+        JsonArray array = new JsonArray();
+        texts.forEach(array::add);
+        return array;
+    }
+
+    static JsonObject object(String name, JsonElement value) {
+        JsonObject object = new JsonObject();
+        object.add(name, value);
+        return object;
+    }
+}

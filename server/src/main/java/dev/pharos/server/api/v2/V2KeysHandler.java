@@ -1,0 +1,337 @@
+package dev.pharos.server.api.v2;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.V2Operations;
+import dev.pharos.kvstore.v2store.V2Event;
+import dev.pharos.kvstore.v2store.V2Exception;
+import dev.pharos.kvstore.v2store.V2History;
+import dev.pharos.kvstore.v2store.V2Json;
+import dev.pharos.kvstore.v2store.V2Listing;
+import dev.pharos.kvstore.v2store.V2Store;
+import dev.pharos.kvstore.v2store.V2Store.Found;
+import dev.pharos.raft.core.RaftStatus;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.server.api.v2.V2Authorizer.DeniedException;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.error.EtcdError;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Handles {@code /v2/keys}: writes, reads, listings and watches. Thread-safe. */
+final class V2KeysHandler implements V2Api.Handler {
+
+    private static final int PAGE_BYTES = 64 * 1024;
+
+    private record EncodedEvent(long index, boolean isCreation, ByteString json) {
+
+        static EncodedEvent of(V2Event event) {
+            return of(event, new V2Json().event(event));
+        }
+
+        static EncodedEvent of(V2Event event, V2Json json) {
+            return new EncodedEvent(event.index(), event.isCreation(), json.take());
+        }
+    }
+
+    private record SharedEncoding(long index, CompletableFuture<EncodedEvent> result) {}
+
+    private final V2Operations operations;
+    private final FairExecutor readers;
+    private final FairBudget memory;
+    private final Set<WatchResponse> watches = ConcurrentHashMap.newKeySet();
+    private volatile boolean isStopping;
+
+    /** All watchers of a key ask for the same event at about the same time. */
+    private volatile @Nullable SharedEncoding lastEncoded;
+
+    /** @param memoryBytes for writes that wait to be applied, and events that wait to be encoded */
+    V2KeysHandler(V2Operations operations, FairExecutor readers, long memoryBytes) {
+        this.memory = new FairBudget(memoryBytes);
+        this.operations = operations;
+        this.readers = readers;
+    }
+
+    @Override
+    public void handle(V2Call call, byte[] body) {
+        // A client may send a watch and a write at once. The sooner this is read, the surer the watch sees the write.
+        long index = operations.store().history().index();
+        V2KeyRequest request = V2KeyRequest.parse(call.head(), call.exchange().target(), body);
+        call.setKey(request.path().toKey(), request.scope());
+        call.login().requireKey(request, () -> operations.store().find(request.path()));
+        if (request.isWrite()) {
+            write(call, request, body.length);
+        } else if (request.fields().getQuorum() && call.head().isGet()) {
+            call.await(operations.member().reads().confirm(), confirmed -> read(call, request));
+        } else if (request.fields().getWait()) {
+            new WatchResponse(call, request, index).start();
+        } else {
+            read(call, request);
+        }
+    }
+
+    private void write(V2Call call, V2KeyRequest request, int bodyBytes) {
+        Account account = memory.open(call.tenant());
+        if (!account.tryCharge(2L * bodyBytes + call.exchange().headBytes())) {
+            throw new RequestRejectedException(
+                    EtcdError.TOO_MANY_REQUESTS,
+                    "the open writes of " + call.tenant() + " fill its share of the memory");
+        }
+        boolean omitsNodes = request.omitsNodes();
+        CompletableFuture<Supplier<EncodedEvent>> response = CompletableFuture.completedFuture(
+                        request.fields().toBuilder())
+                .thenCompose(operations::write)
+                .whenComplete((event, failure) -> account.close())
+                .thenCompose(event -> prepareResponse(event, omitsNodes, call));
+        call.await(response, encoding -> {
+            EncodedEvent event = encoding.get();
+            setIndexes(call, event.index());
+            call.respond(event.isCreation() ? 201 : 200, event.json());
+        });
+    }
+
+    /** Runs on the apply thread, which all writes wait for, so it leaves the JSON of nodes to other threads. */
+    private CompletableFuture<Supplier<EncodedEvent>> prepareResponse(V2Event event, boolean omitsNodes, V2Call call) {
+        if (omitsNodes && !event.action().isRemoval()) {
+            EncodedEvent brief = EncodedEvent.of(event, new V2Json().action(event));
+            return CompletableFuture.completedFuture(() -> brief);
+        }
+        if (event.sizeBytes() <= ReceiveBudget.UNCOUNTED_BYTES) {
+            return CompletableFuture.completedFuture(() -> EncodedEvent.of(event));
+        }
+        return encode(event, call, call.tenant()).thenApply(encoded -> () -> encoded);
+    }
+
+    /**
+     * Encodes an event; any thread. A short request can have a long result, so large events wait for their turn only as
+     * far as there is memory for them.
+     */
+    private CompletableFuture<EncodedEvent> encode(V2Event event, V2Call call, Tenant payer) {
+        int bytes = event.sizeBytes();
+        Supplier<EncodedEvent> encoding = () -> EncodedEvent.of(event);
+        if (bytes <= ReceiveBudget.UNCOUNTED_BYTES) {
+            return CompletableFuture.completedFuture(encoding.get());
+        }
+        Account account = memory.open(payer);
+        if (!account.tryCharge(2L * bytes)) {
+            return CompletableFuture.failedFuture(RequestRejectedException.responseDropped());
+        }
+        try {
+            Executor loop = call.exchange().executor();
+            return CompletableFuture.supplyAsync(encoding, bytes > PAGE_BYTES ? readers.of(payer) : loop)
+                    .whenCompleteAsync((encoded, failure) -> account.close(), loop);
+        } catch (RejectedExecutionException overloaded) {
+            account.close();
+            return CompletableFuture.failedFuture(RequestRejectedException.responseDropped());
+        }
+    }
+
+    private void setIndexes(V2Call call, long storeIndex) {
+        RaftStatus status = operations.member().status();
+        call.setIndex(storeIndex);
+        call.exchange().addHeader("X-Raft-Index", Long.toString(status.committed()));
+        call.exchange().addHeader("X-Raft-Term", Long.toString(status.term()));
+    }
+
+    private void read(V2Call call, V2KeyRequest request) {
+        V2Store store = operations.store();
+        Found found;
+        try {
+            found = store.get(request.path());
+        } catch (V2Exception missing) {
+            store.statistics().reads().countFailure(request.scope());
+            throw missing;
+        }
+        store.statistics().reads().countSuccess(request.scope());
+        // A key may have become a directory since the first check.
+        call.login().requireKey(request, () -> Optional.of(found.node()));
+        if (found.node().isDirectory() && call.head().isGet()) {
+            new ListingResponse(call, request, () -> operations.store().list(found, request.scope())).sendNextPage();
+        } else if (found.node().value().size() > PAGE_BYTES) {
+            // The value is read again, so that the requests that wait for a reader thread don't fill the heap.
+            new ListingResponse(call, request, () -> operations.store().list(request.path(), request.scope()))
+                    .sendNextPage();
+        } else {
+            setIndexes(call, found.index());
+            call.respond(
+                    200,
+                    new V2Json().beginGet(found.node(), V2Store.now()).endGet().take());
+        }
+    }
+
+    int watchCount() {
+        return watches.size();
+    }
+
+    void endWatches() {
+        isStopping = true;
+        watches.forEach(watch -> watch.call.exchange().executor().execute(watch::end));
+    }
+
+    /**
+     * Sends a large value, or a directory page by page, as fast as the client reads. The loop and a reader thread own
+     * it in turns.
+     */
+    private final class ListingResponse {
+        private final V2Call call;
+        private final V2KeyRequest request;
+        private final Supplier<V2Listing> opening;
+        private final V2Json json = new V2Json();
+        private final long now = V2Store.now();
+        private @Nullable V2Listing listing;
+
+        private record Page(ByteString json, Found found, boolean isLast) {}
+
+        ListingResponse(V2Call call, V2KeyRequest request, Supplier<V2Listing> opening) {
+            this.call = call;
+            this.request = request;
+            this.opening = opening;
+        }
+
+        void sendNextPage() {
+            try {
+                if (call.exchange().isConnected()) {
+                    call.await(CompletableFuture.supplyAsync(this::readPage, readers.of(call.tenant())), this::send);
+                } else {
+                    close();
+                }
+            } catch (RejectedExecutionException overloaded) {
+                close();
+                call.fail(overloaded);
+            }
+        }
+
+        private Page readPage() {
+            boolean isLast = true;
+            try {
+                if (listing == null) {
+                    listing = opening.get();
+                    Found found = listing.found();
+                    call.login().requireKey(request, () -> Optional.of(found.node()));
+                    json.beginGet(found.node(), now);
+                }
+                json.content(listing.nextPage(PAGE_BYTES), now);
+                isLast = listing.isComplete();
+                return new Page((isLast ? json.endGet() : json).take(), listing.found(), isLast);
+            } finally {
+                if (isLast) {
+                    close();
+                }
+            }
+        }
+
+        private void send(Page page) {
+            if (!call.exchange().hasBegun()) {
+                setIndexes(call, page.found().index());
+                if (page.isLast()) {
+                    call.respond(200, page.json());
+                    return;
+                }
+                call.startResponse();
+            }
+            call.write(page.json(), page.isLast() ? call.exchange()::endResponse : this::sendNextPage);
+        }
+
+        private void close() {
+            if (listing != null) {
+                listing.close();
+            }
+        }
+    }
+
+    /**
+     * Sends the first event of a watch, or all of them as a stream. If events are lost or the client's permission ends,
+     * so does the response; the client learns why when it asks again. Owned by the event loop.
+     */
+    private final class WatchResponse {
+        private final V2Call call;
+        private final V2KeyRequest request;
+        private final V2History.Watch position;
+        private boolean isEnded;
+
+        WatchResponse(V2Call call, V2KeyRequest request, long index) {
+            this.call = call;
+            this.request = request;
+            V2Store store = operations.store();
+
+            long since = request.fields().getSince();
+            long firstIndex = since == 0 ? index + 1 : since < 0 ? Long.MAX_VALUE : since;
+            store.statistics().countWatch();
+            if (since != 0) {
+                store.history().requireAvailable(firstIndex);
+            }
+            setIndexes(call, index);
+            this.position = new V2History.Watch(request.path(), request.scope(), firstIndex, this::pollLater);
+        }
+
+        void start() {
+            watches.add(this);
+            call.startResponse();
+            call.whenDisconnected(this::end);
+            poll();
+        }
+
+        /** Any thread. */
+        private void pollLater() {
+            try {
+                call.exchange().executor().execute(this::poll);
+            } catch (RejectedExecutionException stopping) {
+                // The connection closes with its event loop.
+            }
+        }
+
+        private void poll() {
+            if (isEnded || isStopping || !call.exchange().isConnected()) {
+                end();
+                return;
+            }
+            try {
+                operations.store().history().poll(position).ifPresent(this::send);
+            } catch (V2Exception | DeniedException lost) {
+                end();
+            }
+        }
+
+        private void send(V2Event event) {
+            call.login()
+                    .requireKey(
+                            request,
+                            () -> Optional.of(event.node())
+                                    .filter(node -> node.path().equals(request.path())));
+            SharedEncoding shared = lastEncoded;
+            if (shared == null
+                    || shared.index() != event.index()
+                    || shared.result().isCompletedExceptionally()) {
+                shared = new SharedEncoding(event.index(), encode(event, call, Tenant.SERVER));
+                lastEncoded = shared;
+            }
+            Future<?> unused = shared.result()
+                    .whenCompleteAsync(
+                            (encoded, failure) -> {
+                                if (failure == null) {
+                                    call.write(encoded.json(), request.fields().getStream() ? this::poll : this::end);
+                                } else {
+                                    end();
+                                }
+                            },
+                            call.exchange().executor());
+        }
+
+        void end() {
+            isEnded = true;
+            watches.remove(this);
+            operations.store().history().cancel(position);
+            call.exchange().endResponse();
+        }
+    }
+}

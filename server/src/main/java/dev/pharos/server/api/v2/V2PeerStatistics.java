@@ -1,0 +1,196 @@
+package dev.pharos.server.api.v2;
+
+import com.google.gson.JsonObject;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.RaftMessage;
+import dev.pharos.raft.model.RaftMessage.Append;
+import dev.pharos.raft.model.RaftMessage.AppendAccepted;
+import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
+import dev.pharos.raft.transport.Inbox;
+import dev.pharos.raft.transport.Transport;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Measures the appends between this member and the others, for {@code /v2/stats}. Thread-safe. */
+public final class V2PeerStatistics {
+
+    private static final double NANOS_PER_SECOND = 1e9;
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private final Instant start = Instant.now();
+    private final Traffic sent = new Traffic();
+    private final Traffic received = new Traffic();
+    private final Map<Long, Follower> followers = new ConcurrentHashMap<>();
+    private volatile Supplier<Instant> leaderSince = () -> start;
+
+    /** Sets what tells when the current leader became known. */
+    public void setLeaderSince(Supplier<Instant> source) {
+        leaderSince = source;
+    }
+
+    /** Returns a transport that measures what it passes on. */
+    public Transport measuring(Transport network) {
+        return new Transport() {
+            @Override
+            public void send(RaftMessage message) {
+                if (message instanceof Append append) {
+                    sent.count(append);
+                    followers.computeIfAbsent(append.to(), id -> new Follower()).onSent(append);
+                }
+                network.send(message);
+            }
+
+            @Override
+            public void sendSnapshot(InstallSnapshot message, SnapshotDelivery delivery) {
+                network.sendSnapshot(message, delivery);
+            }
+        };
+    }
+
+    /** Returns an inbox that measures what it passes on. */
+    public Inbox measuring(Inbox node) {
+        return new Inbox() {
+            @Override
+            public void receive(RaftMessage message) {
+                if (message instanceof Append append) {
+                    received.count(append);
+                } else if (message instanceof AppendAccepted accepted) {
+                    follower(accepted.from()).onAccepted(accepted.index());
+                }
+                node.receive(message);
+            }
+
+            @Override
+            public void unreachable(long member) {
+                follower(member).onFailed();
+                node.unreachable(member);
+            }
+        };
+    }
+
+    /** Only appends add an entry, because anybody can claim an id in a message. */
+    private Follower follower(long id) {
+        Follower known = followers.get(id);
+        return known == null ? new Follower() : known;
+    }
+
+    Instant start() {
+        return start;
+    }
+
+    Instant leaderSince() {
+        return leaderSince.get();
+    }
+
+    void addTraffic(JsonObject json) {
+        received.addTo(json, "recv");
+        sent.addTo(json, "send");
+    }
+
+    JsonObject followerJson(long id) {
+        return follower(id).toJson();
+    }
+
+    /** The appends in one direction: their number, and their rates in the last full second or so. */
+    private static final class Traffic {
+        private long count;
+        private long windowStart = System.nanoTime();
+        private long windowCount;
+        private long windowBytes;
+        private double countRate;
+        private double byteRate;
+
+        synchronized void count(Append append) {
+            advanceWindow();
+            count++;
+            windowCount++;
+            for (Entry entry : append.entries()) {
+                windowBytes += entry.data().size();
+            }
+        }
+
+        private void advanceWindow() {
+            long now = System.nanoTime();
+            double seconds = (now - windowStart) / NANOS_PER_SECOND;
+            if (seconds >= 1) {
+                countRate = windowCount / seconds;
+                byteRate = windowBytes / seconds;
+                windowStart = now;
+                windowCount = 0;
+                windowBytes = 0;
+            }
+        }
+
+        synchronized void addTo(JsonObject json, String direction) {
+            advanceWindow();
+            json.addProperty(direction + "AppendRequestCnt", count);
+            if (countRate > 0) {
+                json.addProperty(direction + "PkgRate", countRate);
+                json.addProperty(direction + "BandwidthRate", byteRate);
+            }
+        }
+    }
+
+    /** Times one append at a time, until the follower confirms that its disk has it. */
+    private static final class Follower {
+        private long successes;
+        private long failures;
+
+        /** The last index of the append that is being timed; 0 if there is none. */
+        private long timedIndex;
+
+        private long timedTerm;
+        private long sentNanos;
+        private long samples;
+        private double lastMillis;
+        private double minMillis;
+        private double maxMillis;
+        private double sum;
+        private double sumOfSquares;
+
+        synchronized void onSent(Append append) {
+            if ((timedIndex == 0 || append.term() != timedTerm)
+                    && !append.entries().isEmpty()) {
+                timedTerm = append.term();
+                timedIndex = append.previous().index() + append.entries().size();
+                sentNanos = System.nanoTime();
+            }
+        }
+
+        synchronized void onAccepted(long index) {
+            successes++;
+            if (timedIndex != 0 && index >= timedIndex) {
+                timedIndex = 0;
+                lastMillis = (System.nanoTime() - sentNanos) / NANOS_PER_MILLI;
+                minMillis = samples++ == 0 ? lastMillis : Math.min(minMillis, lastMillis);
+                maxMillis = Math.max(maxMillis, lastMillis);
+                sum += lastMillis;
+                sumOfSquares += lastMillis * lastMillis;
+            }
+        }
+
+        synchronized void onFailed() {
+            failures++;
+            timedIndex = 0;
+        }
+
+        synchronized JsonObject toJson() {
+            double average = sum / Math.max(1, samples);
+            double variance = sumOfSquares / Math.max(1, samples) - average * average;
+            JsonObject latency = new JsonObject();
+            latency.addProperty("current", lastMillis);
+            latency.addProperty("average", average);
+            latency.addProperty("standardDeviation", Math.sqrt(Math.max(0, variance)));
+            latency.addProperty("minimum", minMillis);
+            latency.addProperty("maximum", maxMillis);
+            JsonObject counts = new JsonObject();
+            counts.addProperty("fail", failures);
+            counts.addProperty("success", successes);
+            JsonObject json = V2JsonFields.object("latency", latency);
+            json.add("counts", counts);
+            return json;
+        }
+    }
+}

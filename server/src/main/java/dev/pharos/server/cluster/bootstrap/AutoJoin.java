@@ -1,0 +1,268 @@
+package dev.pharos.server.cluster.bootstrap;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.client.RemoteCluster;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
+import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * {@code --auto-join}: a member without data does what an operator would, through the client API of the others.
+ *
+ * <pre>
+ *   the cluster has no member with these peer URLs  ->  add a learner
+ *   it has one that has run                         ->  remove it: its log and its votes are lost
+ *   it has one that has never run                   ->  start as that member, and ask for a vote when caught up
+ * </pre>
+ *
+ * <p>Each step begins with a new look at the cluster, so an interrupted join continues at the next start. The cluster
+ * itself refuses changes that would cost its quorum. Used by one thread.
+ */
+public final class AutoJoin {
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final long RETRY_MILLIS = 500;
+    private static final Pattern LOOPBACK_URL = Pattern.compile("https?://(localhost|127\\.[0-9.]+|\\[::1]):[0-9]*");
+
+    private final ServerOptions options;
+    private final ServerLog log;
+    private final PeerClient peers;
+    private final Set<String> peerUrls;
+    private int attempts;
+    private String obstacle = "";
+
+    AutoJoin(ServerOptions options, BootstrapSources sources) {
+        this.options = options;
+        this.log = sources.log();
+        this.peers = sources.peerClient();
+        this.peerUrls = options.member().urls().advertisePeer().stream()
+                .map(Object::toString)
+                .collect(Collectors.toSet());
+    }
+
+    /** @param founder how this member would found the cluster; empty if it must not */
+    Bootstrap enter(ClusterJoin join, Optional<Bootstrap> founder) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        // A cluster that has answered once exists, even if it is silent later.
+        boolean isRunning = false;
+        while (System.nanoTime() - deadline < 0) {
+            Optional<RemoteCluster> remote = join.fetchRemoteCluster();
+            if (founder.isPresent()
+                    && remote.map(view -> awaitsFounder(view, founder.get())).orElse(!isRunning)) {
+                log.info("auto-join: founding the cluster, because --initial-cluster-state is new and no"
+                                + " running cluster answers")
+                        .write();
+                return founder.get();
+            }
+            isRunning |= remote.isPresent();
+            if (remote.isEmpty()) {
+                report("no other member answers at its peer URL; the initial cluster is "
+                        + options.bootstrap().initialCluster());
+            } else if (ownsPeerUrls(remote.get())) {
+                Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
+                        .flatMap(Function.identity())
+                        .flatMap(remote.get()::member);
+                if (self.isPresent()) {
+                    return join.joinAs(self.get(), remote.get());
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+        throw new ServerStartException(
+                "could not join the cluster in " + TIMEOUT.toMinutes() + " minutes: " + obstacle);
+    }
+
+    /** The other founders may have no quorum without this one, so they can't be asked through their client API. */
+    private static boolean awaitsFounder(RemoteCluster remote, Bootstrap founder) {
+        return remote.clusterId() == founder.identity().clusterId()
+                && remote.member(founder.identity().memberId())
+                        .filter(self -> !self.hasStarted() && self.clientUrls().isEmpty())
+                        .isPresent();
+    }
+
+    /** With the URLs of another member, this one would remove it, or share its ID. */
+    private boolean ownsPeerUrls(RemoteCluster remote) {
+        boolean spansMachines = remote.members().stream()
+                .anyMatch(member -> member.peerUrls().stream().noneMatch(LOOPBACK_URL.asMatchPredicate()));
+        if (spansMachines && peerUrls.stream().allMatch(LOOPBACK_URL.asMatchPredicate())) {
+            throw new ServerStartException("the other members cannot reach this one at " + peerUrls
+                    + ": set --initial-advertise-peer-urls to an address of this machine");
+        }
+        Optional<String> problem = PeerUrlProbe.findProblem(options.member().urls());
+        problem.ifPresent(reason ->
+                report("--initial-advertise-peer-urls must lead to this member's --listen-peer-urls, but " + reason));
+        return problem.isEmpty();
+    }
+
+    /** Takes the next step. Returns the ID of this member once the cluster waits for it. */
+    private Optional<Long> prepare(EndpointConnection voter) {
+        // Linearizable, because a stale list could show a member as never started that has already voted.
+        MemberListResponse list = call(
+                voter,
+                cluster -> cluster.memberList(
+                        MemberListRequest.newBuilder().setLinearizable(true).build()));
+        Optional<Member> self = list.getMembersList().stream()
+                .filter(member -> Set.copyOf(member.getPeerURLsList()).equals(peerUrls))
+                .findFirst();
+        if (self.isEmpty()) {
+            if (list.getMembersList().stream()
+                    .anyMatch(member -> member.getName().equals(options.member().name()))) {
+                throw new ServerStartException(
+                        "the cluster has a member " + options.member().name()
+                                + " with other peer URLs: choose another --name, or remove that member");
+            }
+            MemberAddRequest add = MemberAddRequest.newBuilder()
+                    .addAllPeerURLs(peerUrls)
+                    .setIsLearner(true)
+                    .build();
+            long id = call(voter, cluster -> cluster.memberAdd(add)).getMember().getID();
+            log.info("auto-join: added this member as a learner")
+                    .with("member-id", Long.toHexString(id))
+                    .write();
+            return Optional.empty();
+        }
+        long id = self.get().getID();
+        if (self.get().getClientURLsList().isEmpty()) {
+            return Optional.of(id);
+        }
+        call(
+                voter,
+                cluster -> cluster.memberRemove(
+                        MemberRemoveRequest.newBuilder().setID(id).build()));
+        log.warn("auto-join: removed the former member with these peer URLs, because its data is gone")
+                .with("member-id", Long.toHexString(id))
+                .write();
+        return Optional.empty();
+    }
+
+    /**
+     * Starts to ask for this member's promotion, if it is a learner with {@code --auto-join}.
+     *
+     * @return stops asking
+     */
+    public static Runnable startPromotion(
+            ServerOptions options, BootstrapSources sources, long self, Supplier<ClusterState> cluster) {
+        if (!options.bootstrap().autoJoin() || !isLearner(self, cluster.get())) {
+            return () -> {};
+        }
+        Thread thread = new Thread(() -> new AutoJoin(options, sources).promote(self, cluster), "auto-join");
+        thread.setDaemon(true);
+        thread.start();
+        return thread::interrupt;
+    }
+
+    private static boolean isLearner(long self, ClusterState cluster) {
+        return cluster.member(self).filter(ClusterMember::isLearner).isPresent();
+    }
+
+    private void promote(long self, Supplier<ClusterState> state) {
+        try {
+            while (isLearner(self, state.get())) {
+                // A learner catches up over connections that it opens itself, even if nobody can reach it.
+                if (answersAtPeerUrls()) {
+                    askForPromotion(self, state.get());
+                }
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Asks as the other members would. Unlike the probe before a join, this also checks the scheme and TLS. */
+    private boolean answersAtPeerUrls() throws InterruptedException {
+        try {
+            peers.members(List.copyOf(peerUrls)).get();
+            return true;
+        } catch (ExecutionException unreachable) {
+            report("this member stays a learner, because it can't be reached at its advertised peer URLs: "
+                    + CompletionCause.of(unreachable).getMessage());
+            return false;
+        }
+    }
+
+    private void askForPromotion(long self, ClusterState state) {
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(self).build();
+        try {
+            callVoter(state.members().values(), voter -> call(voter, cluster -> cluster.memberPromote(request)))
+                    .ifPresent(promoted ->
+                            log.info("auto-join: this member now votes").write());
+        } catch (ClusterDiscoveryException refused) {
+            // Authentication may just have been enabled, or the password may be corrected in the cluster.
+            report(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /** Makes requests to one of the other voters, to each in turn. Empty if they failed and may be repeated. */
+    private <T> Optional<T> callVoter(Collection<ClusterMember> members, Function<EndpointConnection, T> requests) {
+        List<String> endpoints = members.stream()
+                .filter(member ->
+                        !member.isLearner() && !Set.copyOf(member.peerUrls()).equals(peerUrls))
+                .flatMap(member -> member.clientUrls().stream())
+                .filter(url -> url.startsWith("http"))
+                .toList();
+        if (endpoints.isEmpty()) {
+            report("no other member serves clients yet");
+            return Optional.empty();
+        }
+        if (options.bootstrap().discovery().credentials().requiresTls()
+                && endpoints.stream().anyMatch(url -> url.startsWith("https:"))) {
+            // The connection would refuse the others.
+            endpoints =
+                    endpoints.stream().filter(url -> url.startsWith("https:")).toList();
+        }
+        String endpoint = endpoints.get(Math.floorMod(attempts++, endpoints.size()));
+        try (EndpointConnection voter =
+                new EndpointConnection(endpoint, options.bootstrap().discovery())) {
+            return Optional.of(requests.apply(voter));
+        } catch (StatusRuntimeException failure) {
+            report(describe(failure, endpoint));
+            return Optional.empty();
+        }
+    }
+
+    private static String describe(StatusRuntimeException failure, String endpoint) {
+        if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "no answer in time: the cluster may have no majority";
+        }
+        Throwable cause = failure.getCause();
+        return cause == null
+                ? String.valueOf(failure.getMessage())
+                : "cannot reach " + endpoint + ": " + cause.getMessage();
+    }
+
+    private static <T> T call(EndpointConnection voter, Function<ClusterBlockingStub, T> request) {
+        return voter.call(ClusterGrpc::newBlockingStub, request);
+    }
+
+    private void report(String reason) {
+        if (!reason.equals(obstacle)) {
+            obstacle = reason;
+            log.info("auto-join: waiting").with("reason", reason).write();
+        }
+    }
+}

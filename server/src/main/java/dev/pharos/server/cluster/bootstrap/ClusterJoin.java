@@ -1,0 +1,155 @@
+package dev.pharos.server.cluster.bootstrap;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.cluster.InitialCluster;
+import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.kvstore.cluster.UrlListComparison;
+import dev.pharos.raft.storage.record.LogIdentity;
+import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.client.RemoteCluster;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+
+/** Joins a running cluster: asks its members for the ID of the new member. One thread. */
+final class ClusterJoin {
+    private final InitialCluster cluster;
+    private final String name;
+    private final BootstrapSources sources;
+
+    /** @param cluster the members of the cluster according to the options, including this one */
+    ClusterJoin(InitialCluster cluster, String name, BootstrapSources sources) {
+        this.cluster = cluster;
+        this.name = name;
+        this.sources = sources;
+    }
+
+    Bootstrap run() throws InterruptedException {
+        RemoteCluster remote = fetchRemoteCluster()
+                .orElseThrow(
+                        () -> new ServerStartException("cannot fetch cluster info from peer urls: could not retrieve"
+                                + " cluster information from the given URLs"));
+        return joinAs(findSelf(remote), remote);
+    }
+
+    /** Joins as a member that the cluster has already added. */
+    Bootstrap joinAs(ClusterMember self, RemoteCluster remote) throws InterruptedException {
+        Bootstrap joining = new Bootstrap(new LogIdentity(self.id(), remote.clusterId()), List.of(), remote.members());
+        requireSupportedVersion(joining.peers());
+        return joining;
+    }
+
+    /** Asks the other initial members for the cluster; empty if none of them answers, or there are none. */
+    Optional<RemoteCluster> fetchRemoteCluster() throws InterruptedException {
+        List<String> urls = cluster.members().entrySet().stream()
+                .filter(member -> !member.getKey().equals(name))
+                .flatMap(member -> texts(member.getValue()).stream())
+                .toList();
+        if (urls.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(sources.peerClient().members(urls).get())
+                    .filter(remote -> !remote.members().isEmpty());
+        } catch (ExecutionException unreachable) {
+            return Optional.empty();
+        }
+    }
+
+    private ClusterMember findSelf(RemoteCluster remote) throws InterruptedException {
+        if (remote.members().size() != cluster.members().size()) {
+            throw validationError(remote, "member count is unequal");
+        }
+        Map<String, ClusterMember> matches = new HashMap<>();
+        Map<String, List<String>> unmatched = new TreeMap<>();
+        cluster.members().forEach((name, urls) -> unmatched.put(name, texts(urls)));
+        for (ClusterMember member : remote.members()) {
+            findExactMatch(member, unmatched).ifPresent(name -> {
+                matches.put(name, member);
+                unmatched.remove(name);
+            });
+        }
+        UrlListComparison comparison = sources.newUrlComparison();
+        for (ClusterMember member : remote.members()) {
+            if (!matches.containsValue(member)) {
+                String match = findMatch(remote, member, unmatched, comparison);
+                matches.put(match, member);
+                unmatched.remove(match);
+            }
+        }
+        return Optional.ofNullable(matches.get(name))
+                .orElseThrow(() -> new ServerStartException("the initial cluster has no member " + name));
+    }
+
+    /**
+     * Finds a member whose URLs are written exactly as in the options. Most are, and then no host name must be
+     * resolved.
+     */
+    private static Optional<String> findExactMatch(ClusterMember member, Map<String, List<String>> unmatched) {
+        List<String> known = member.peerUrls().stream().sorted().toList();
+        return unmatched.entrySet().stream()
+                .filter(entry -> entry.getValue().equals(known))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    private static String findMatch(
+            RemoteCluster remote,
+            ClusterMember member,
+            Map<String, List<String>> unmatched,
+            UrlListComparison comparison)
+            throws InterruptedException {
+        String difference = "<nil>";
+        for (Map.Entry<String, List<String>> entry : unmatched.entrySet()) {
+            Optional<String> mismatch = comparison.difference(member.peerUrls(), entry.getValue());
+            if (mismatch.isEmpty()) {
+                return entry.getKey();
+            }
+            difference = mismatch.get();
+        }
+        throw validationError(
+                remote,
+                "PeerURLs: no match found for existing member (" + member.hexId() + ", ["
+                        + String.join(" ", member.peerUrls()) + "]), last resolver error (" + difference + ")");
+    }
+
+    private static ServerStartException validationError(RemoteCluster remote, String reason) {
+        return new ServerStartException("error validating peerURLs " + remote + ": " + reason);
+    }
+
+    /**
+     * Requires that at least one member reports a cluster version, and that this member supports every reported one.
+     */
+    private void requireSupportedVersion(List<ClusterMember> running) throws InterruptedException {
+        boolean isReported = false;
+        boolean isSupported = true;
+        for (ClusterMember member : running) {
+            Optional<String> version = clusterVersion(member, sources.peerClient());
+            isReported |= version.isPresent();
+            isSupported &= version.stream()
+                    .noneMatch(reported -> EtcdVersions.isBelow(EtcdVersions.CLUSTER, reported)
+                            || EtcdVersions.isBelow(reported, EtcdVersions.LOWEST_CLUSTER));
+        }
+        if (!isReported || !isSupported) {
+            throw new ServerStartException("incompatible with current running cluster");
+        }
+    }
+
+    private static Optional<String> clusterVersion(ClusterMember member, PeerClient peerClient)
+            throws InterruptedException {
+        try {
+            return Optional.of(peerClient.clusterVersion(member).get()).filter(EtcdVersions::isWellFormed);
+        } catch (ExecutionException noAnswer) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<String> texts(List<ServerUrl> urls) {
+        return urls.stream().map(ServerUrl::toString).sorted().toList();
+    }
+}

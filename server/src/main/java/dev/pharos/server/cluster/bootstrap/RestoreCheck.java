@@ -1,0 +1,127 @@
+package dev.pharos.server.cluster.bootstrap;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.client.RemoteCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps a member that was restored from a backup away from members that were not. Their logs begin with the same
+ * founding entries, so it would receive the rest of theirs and apply it to a store that already contains most of it.
+ * Used by the starting thread, until the member has reached its cluster once.
+ */
+public final class RestoreCheck {
+    private static final long RETRY_INTERVAL_MILLIS = 200;
+    private static final int ATTEMPTS_PER_LOG_LINE = 50;
+
+    private final Optional<RestoredFromBackup> restored;
+    private final DataDir dir;
+    private final PeerClient others;
+    private final ServerLog log;
+
+    public RestoreCheck(ServerOptions options, DataDir dir, PeerClient others, ServerLog log) {
+        boolean isAlone = options.member().forceNewCluster();
+        this.restored = isAlone ? Optional.empty() : dir.restored();
+        this.dir = dir;
+        this.others = others;
+        this.log = log;
+    }
+
+    /**
+     * Asks the other members once. Members that don't answer are ignored.
+     *
+     * @throws ServerStartException if one of them was not restored from the same backup
+     */
+    public void checkPeers() throws InterruptedException {
+        if (restored.isPresent()) {
+            compareWithPeers(restored.get());
+        }
+    }
+
+    /**
+     * Blocks until another member of the same restored cluster has answered. This member couldn't serve without the
+     * others anyway.
+     */
+    public void awaitRestoredPeer() throws InterruptedException {
+        if (restored.isEmpty() || restored.get().members().size() == 1) {
+            return;
+        }
+        for (int attempts = 0; !compareWithPeers(restored.get()); attempts++) {
+            if (attempts % ATTEMPTS_PER_LOG_LINE == 0) {
+                log.info("waiting for another member: this one was restored from a backup and has to know theirs")
+                        .with("members", restored.get().members().toString())
+                        .write();
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_INTERVAL_MILLIS);
+        }
+    }
+
+    /** Asks all other members and compares their answers. Returns whether any of them answered. */
+    private boolean compareWithPeers(RestoredFromBackup backup) throws InterruptedException {
+        List<CompletableFuture<RemoteCluster>> requests = new ArrayList<>();
+        for (ClusterMember member : backup.members()) {
+            if (member.id() != backup.identity().memberId()) {
+                requests.add(others.members(member.peerUrls()));
+            }
+        }
+        List<RemoteCluster> responses = new ArrayList<>();
+        for (CompletableFuture<RemoteCluster> request : requests) {
+            responseOf(request).ifPresent(responses::add);
+        }
+        responses.forEach(remote -> requireSameBackup(backup, remote));
+        return !responses.isEmpty();
+    }
+
+    private static Optional<RemoteCluster> responseOf(CompletableFuture<RemoteCluster> request)
+            throws InterruptedException {
+        try {
+            return Optional.of(request.get()).filter(view -> !view.members().isEmpty());
+        } catch (ExecutionException noAnswer) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * A member publishes its client URLs once it serves, so a peer that knows them knows this member from before the
+     * restore.
+     */
+    private void requireSameBackup(RestoredFromBackup backup, RemoteCluster remote) {
+        ClusterMember self = backup.members().stream()
+                .filter(member -> member.id() == backup.identity().memberId())
+                .findFirst()
+                .orElseThrow();
+        if (remote.clusterId() != backup.identity().clusterId()) {
+            throw conflict(self, remote, "belong to another cluster, " + Long.toHexString(remote.clusterId()));
+        }
+        if (remote.member(self.id())
+                .filter(known -> !known.clientUrls().isEmpty())
+                .isPresent()) {
+            throw conflict(self, remote, "know this member from before the restore");
+        }
+    }
+
+    private ServerStartException conflict(ClusterMember self, RemoteCluster remote, String reason) {
+        String removeCommand = remote.members().stream()
+                .filter(member -> member.peerUrls().equals(self.peerUrls()))
+                .map(member -> "`etcdctl member remove " + member.hexId() + "`, ")
+                .findFirst()
+                .orElse("");
+        return new ServerStartException("the data in " + dir.root()
+                + " was restored from a backup, but the other members go on"
+                + " with their own: they " + reason + ". To bring this member back: " + removeCommand
+                + "`etcdctl member add "
+                + self.name() + " --peer-urls=" + String.join(",", self.peerUrls()) + "`, then start it with an empty"
+                + " data directory and --initial-cluster-state=existing; it gets its data from the others. To go back"
+                + " to the backup instead: stop all members, restore it for each of them, and start them");
+    }
+}

@@ -1,0 +1,85 @@
+package dev.pharos.server.cluster.leader;
+
+import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.proposal.AutoCompactor;
+import dev.pharos.server.config.CompactionOptions.Retention;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Compacts the store periodically while this member leads (auto-compaction). Owned by the timer thread. */
+public final class AutoCompactionTask {
+    private final AutoCompactor compactor;
+    private final KvOperations kv;
+    private final ScheduledExecutorService timer;
+    private final ServerLog log;
+
+    private AutoCompactionTask(
+            AutoCompactor compactor, KvOperations kv, ScheduledExecutorService timer, ServerLog log) {
+        this.compactor = compactor;
+        this.kv = kv;
+        this.timer = timer;
+        this.log = log;
+    }
+
+    public static void start(Retention retention, KvOperations kv, ScheduledExecutorService timer, ServerLog log) {
+        compactorFor(retention).ifPresent(compactor -> {
+            AutoCompactionTask task = new AutoCompactionTask(compactor, kv, timer, log);
+            long intervalMillis = compactor.intervalMillis();
+            Future<?> unused =
+                    timer.scheduleAtFixedRate(task::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private static Optional<AutoCompactor> compactorFor(Retention retention) {
+        if (retention instanceof Retention.Period period) {
+            return Optional.of(
+                    new AutoCompactor.PeriodicCompactor(period.length().toMillis()));
+        }
+        return retention instanceof Retention.Revisions revisions
+                ? Optional.of(new AutoCompactor.RevisionCompactor(revisions.count()))
+                : Optional.empty();
+    }
+
+    /** Never throws, because that would end the schedule. */
+    private void check() {
+        try {
+            checkNow();
+        } catch (RuntimeException failure) {
+            log.warn("auto compaction failed").with(failure).write();
+        }
+    }
+
+    private void checkNow() {
+        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        if (kv.member().isLeader()) {
+            compactor.due(now, kv.view().revision()).ifPresent(this::compact);
+        } else {
+            compactor.observe(now, kv.view().revision());
+        }
+    }
+
+    private void compact(long revision) {
+        log.info("starting auto compaction").with("revision", revision).write();
+        kv.compact(CompactionRequest.newBuilder().setRevision(revision).build())
+                .whenComplete((done, failure) -> timer.execute(() -> onCompacted(revision, failure)));
+    }
+
+    private void onCompacted(long revision, @Nullable Throwable failure) {
+        boolean isCompacted = failure == null || KvOperations.errorOf(failure).equals(Optional.of(EtcdError.COMPACTED));
+        if (isCompacted) {
+            compactor.compacted(revision);
+            log.info("completed auto compaction").with("revision", revision).write();
+        } else {
+            log.warn("auto compaction failed")
+                    .with("revision", revision)
+                    .with("error", String.valueOf(failure))
+                    .write();
+        }
+    }
+}

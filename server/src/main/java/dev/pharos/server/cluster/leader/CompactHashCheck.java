@@ -1,0 +1,88 @@
+package dev.pharos.server.cluster.leader;
+
+import dev.pharos.kvstore.mvcc.KeyValueHash;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.cluster.leader.CompactHashComparison.Result;
+import dev.pharos.server.observation.log.ServerLog;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Compares the hashes that all members computed during their compactions, so no member has to read its store for it.
+ * Starts with the latest compaction and goes back until one could be compared with all members, or differs. Compactions
+ * that were equal everywhere are not checked again. Owned by the thread that runs it.
+ */
+public final class CompactHashCheck implements CorruptionCheck {
+    private final MemberContext member;
+    private final PeerHashCollector peerHashes;
+    private final CorruptAlarmRaiser alarm;
+    private final ServerLog log;
+    private long lastCheckedRevision;
+
+    public CompactHashCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
+        this.member = member;
+        this.peerHashes = peerHashes;
+        this.alarm = new CorruptAlarmRaiser(member);
+        this.log = log;
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        int checked = 0;
+        for (KeyValueHash hash : uncheckedHashes()) {
+            checked++;
+            if (compareWithPeers(hash)) {
+                break;
+            }
+        }
+        log.info("finished compaction hash check")
+                .with("number-of-hashes-checked", checked)
+                .write();
+    }
+
+    /** The hashes that weren't checked yet, the latest first. */
+    private List<KeyValueHash> uncheckedHashes() {
+        return member.store().hash().ofCompactions().stream()
+                .filter(hash -> hash.revision() > lastCheckedRevision)
+                .sorted(Comparator.comparingLong(KeyValueHash::revision).reversed())
+                .toList();
+    }
+
+    private boolean compareWithPeers(KeyValueHash hash) throws InterruptedException {
+        List<PeerHashResult> responses = peerHashes.collect(hash.revision());
+        if (responses.isEmpty()) {
+            return false;
+        }
+        CompactHashComparison comparison = CompactHashComparison.of(member.memberId(), hash, responses);
+        switch (comparison.result()) {
+            case EQUAL -> {
+                lastCheckedRevision = hash.revision();
+                logResult("successfully checked hash on whole cluster", hash);
+            }
+            case INCOMPLETE ->
+                logResult("skipped revision in compaction hash check; was not able to check all peers", hash);
+            case DIFFERENT -> raiseAlarms(comparison, hash);
+        }
+        return comparison.result() != Result.INCOMPLETE;
+    }
+
+    private void logResult(String message, KeyValueHash hash) {
+        log.info(message)
+                .with("revision", hash.revision())
+                .with("compact-revision", hash.compactRevision())
+                .write();
+    }
+
+    private void raiseAlarms(CompactHashComparison comparison, KeyValueHash hash) {
+        log.error("detected compaction hash mismatch")
+                .with("leader-id", Long.toHexString(member.memberId()))
+                .with("leader-revision", hash.revision())
+                .with("leader-compact-revision", hash.compactRevision())
+                .with("leader-hash", Integer.toUnsignedLong(hash.hash()))
+                .with(
+                        "peer-ids",
+                        comparison.suspects().stream().map(Long::toHexString).toList())
+                .write();
+        comparison.suspects().forEach(alarm::raise);
+    }
+}

@@ -1,0 +1,135 @@
+package dev.pharos.server.cluster.leader;
+
+import dev.pharos.kvstore.apply.TermListener;
+import dev.pharos.kvstore.lease.LeaseStore;
+import dev.pharos.raft.model.RaftEvent;
+import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
+import dev.pharos.raft.model.RaftEvent.LeaderStalled;
+import dev.pharos.raft.model.RaftEvent.RoleTaken;
+import dev.pharos.raft.model.RaftMessage.Heartbeat;
+import dev.pharos.raft.model.RoleName;
+import dev.pharos.raft.statemachine.RaftObserver;
+import dev.pharos.server.cluster.bootstrap.LostEntriesException;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.server.observation.metrics.ServerMetrics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/**
+ * Reacts to events of the Raft node: starts and stops lease expiry with leadership, and reports role changes and
+ * failures. Called on the Raft thread and on the apply thread; the lock is between those two.
+ */
+public final class LeadershipListener implements RaftObserver, TermListener {
+    /** A single impossible heartbeat could be the fault of another member. */
+    private static final int MAX_IMPOSSIBLE_HEARTBEATS = 10;
+
+    private final LeaseStore leases;
+    private final Duration electionTimeout;
+    private final ServerMetrics metrics;
+    private final ServerLog log;
+    private final Consumer<Throwable> onFailure;
+    private volatile Instant leaderSince = Instant.now();
+    private long leader;
+    private long leadingTerm;
+    private long appliedTerm;
+
+    /** Heartbeats of the current leader that name entries which this member doesn't have. Owned by the Raft thread. */
+    private int impossibleHeartbeats;
+
+    public LeadershipListener(
+            LeaseStore leases,
+            Duration electionTimeout,
+            ServerMetrics metrics,
+            ServerLog log,
+            Consumer<Throwable> onFailure) {
+        this.leases = leases;
+        this.electionTimeout = electionTimeout;
+        this.metrics = metrics;
+        this.log = log;
+        this.onFailure = onFailure;
+    }
+
+    @Override
+    public void onEvent(RaftEvent event) {
+        if (event instanceof RoleTaken taken) {
+            impossibleHeartbeats = 0;
+            onRoleChange(taken);
+        } else if (event instanceof LeaderStalled heldUp) {
+            log.warn("transferring leadership: the log or the store makes no progress; check the disk")
+                    .with("term", heldUp.term())
+                    .with("successor", Long.toHexString(heldUp.successor()))
+                    .write();
+        } else if (event instanceof ImpossibleMessage impossible
+                && impossible.message() instanceof Heartbeat heartbeat
+                && heartbeat.from() == leader) {
+            onImpossibleHeartbeat(heartbeat);
+        }
+    }
+
+    /**
+     * A leader only names entries that this member has confirmed. If they are missing, it would name them forever, so
+     * the member fails.
+     */
+    private void onImpossibleHeartbeat(Heartbeat heartbeat) {
+        impossibleHeartbeats++;
+        if (impossibleHeartbeats == MAX_IMPOSSIBLE_HEARTBEATS) {
+            onFailure.accept(new LostEntriesException(heartbeat));
+        }
+    }
+
+    @Override
+    public void termStarted(long term) {
+        synchronized (this) {
+            appliedTerm = term;
+            promoteLeasesIfLeading();
+        }
+    }
+
+    /**
+     * Starts lease expiry once this leader has applied everything that earlier leaders said about leases. All leases
+     * are extended by an election timeout, because nobody could renew them during the election.
+     */
+    private void promoteLeasesIfLeading() {
+        if (leadingTerm != 0 && leadingTerm == appliedTerm) {
+            leases.promote(electionTimeout, leadingTerm);
+        }
+    }
+
+    private void onRoleChange(RoleTaken taken) {
+        synchronized (this) {
+            if (taken.role() == RoleName.LEADER) {
+                leadingTerm = taken.term();
+                promoteLeasesIfLeading();
+            } else {
+                leadingTerm = 0;
+                leases.demote();
+            }
+        }
+        if (taken.leader() != 0 && taken.leader() != leader) {
+            metrics.raft().leaderChangesSeen.increment();
+            leaderSince = Instant.now();
+        }
+        leader = taken.leader();
+        log.info("raft role changed")
+                .with("role", taken.role().name().toLowerCase(java.util.Locale.ROOT))
+                .with("term", taken.term())
+                .with("leader", Long.toHexString(taken.leader()))
+                .write();
+    }
+
+    /** When this member has learned of the current leader. Thread-safe. */
+    public Instant leaderSince() {
+        return leaderSince;
+    }
+
+    @Override
+    public void onLogWrite(int entries, long nanos) {
+        metrics.disk().logSync.observeNanosAsSeconds(nanos);
+    }
+
+    @Override
+    public void onFailure(Throwable cause) {
+        onFailure.accept(cause);
+    }
+}

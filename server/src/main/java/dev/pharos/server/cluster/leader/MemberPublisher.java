@@ -1,0 +1,100 @@
+package dev.pharos.server.cluster.leader;
+
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.kvstore.cluster.ServerUrl;
+import dev.pharos.kvstore.failpoint.Failpoint;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.error.EtcdError;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Publishes this member's name and client URLs to the cluster when it starts. */
+public final class MemberPublisher {
+    private static final long TIMEOUT_SECONDS = 10;
+
+    private final MemberContext member;
+    private final PeerVersionCollector peerVersions;
+    private final ServerOptions options;
+    private final ServerLog log;
+
+    public MemberPublisher(
+            MemberContext member, PeerVersionCollector peerVersions, ServerOptions options, ServerLog log) {
+        this.peerVersions = peerVersions;
+        this.member = member;
+        this.options = options;
+        this.log = log;
+    }
+
+    /**
+     * Blocks until the cluster knows the name and client URLs, which also proves that this member can serve. Without a
+     * majority it keeps trying and logs each failure.
+     */
+    public void run() throws InterruptedException {
+        Failpoint.BEFORE_PUBLISHING.hit();
+        String name = options.member().name();
+        List<String> urls = options.member().urls().advertiseClient().stream()
+                .map(ServerUrl::toString)
+                .toList();
+        while (!publish(name, urls)) {
+            log.warn("failed to publish local member to cluster through raft")
+                    .with("local-member-id", Long.toHexString(member.memberId()))
+                    .with("publish-timeout", java.time.Duration.ofSeconds(TIMEOUT_SECONDS))
+                    .with("leader", Long.toHexString(member.status().leader()))
+                    .write();
+        }
+        log.info("published local member to cluster through raft")
+                .with("local-member-id", Long.toHexString(member.memberId()))
+                .with("local-member-attributes", "{Name:" + name + " ClientURLs:" + urls + "}")
+                .with(
+                        "cluster-id",
+                        Long.toHexString(member.applied().headerFactory().clusterId()))
+                .write();
+    }
+
+    /** A learner doesn't serve linearizable reads to clients, but it may use them itself. */
+    private boolean publish(String name, List<String> urls) throws InterruptedException {
+        if (!succeeds(member.reads().confirm())) {
+            return false;
+        }
+        ClusterState cluster = member.applied().cluster().state();
+        boolean isPublished = cluster.member(member.memberId())
+                .filter(published -> matches(published, name, urls))
+                .isPresent();
+        return isPublished
+                || succeeds(lowestVersion(cluster)
+                        .thenCompose(version -> new ClusterInfoProposer(member.proposer(), version)
+                                .publishAttributes(member.memberId(), name, urls)));
+    }
+
+    /** The lowest version that a member speaks: the cluster version, or what the members report while there is none. */
+    private CompletableFuture<String> lowestVersion(ClusterState cluster) {
+        return cluster.version().isEmpty()
+                ? peerVersions.collect().thenApply(PeerVersionCollector.ServerVersions::lowest)
+                : CompletableFuture.completedFuture(cluster.version());
+    }
+
+    private static boolean matches(ClusterMember published, String name, List<String> urls) {
+        return published.name().equals(name) && published.clientUrls().equals(urls);
+    }
+
+    private static boolean succeeds(CompletableFuture<?> step) throws InterruptedException {
+        try {
+            step.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException retried) {
+            if (retried.getCause() instanceof RequestRejectedException refusal
+                    && refusal.error() == EtcdError.STOPPED) {
+                throw new ServerStartException("the member has stopped before it could join its cluster", retried);
+            }
+            return false;
+        }
+    }
+}

@@ -1,0 +1,6 @@
+/** The tasks of a leader: automatic compaction, the version of the cluster, the comparison of the members' data, and
+ * handing over at the end. */
+@NullMarked
+package dev.pharos.server.cluster.leader;
+
+import org.jspecify.annotations.NullMarked;

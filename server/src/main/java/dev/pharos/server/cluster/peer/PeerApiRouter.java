@@ -1,0 +1,45 @@
+package dev.pharos.server.cluster.peer;
+
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.RequestHandler;
+
+/** Routes the requests of other members to their handlers. */
+public final class PeerApiRouter implements RequestHandler {
+    private static final String PROMOTE_PATH = "/members/promote/";
+
+    private final PromotionRequestHandler promotions;
+    private final LeaseRequestHandler leases;
+    private final HashKvRequestHandler hashes;
+    private final DowngradeRequestHandler downgrades;
+
+    public PeerApiRouter(
+            PromotionRequestHandler promotions,
+            LeaseRequestHandler leases,
+            HashKvRequestHandler hashes,
+            DowngradeRequestHandler downgrades) {
+        this.promotions = promotions;
+        this.leases = leases;
+        this.hashes = hashes;
+        this.downgrades = downgrades;
+    }
+
+    @Override
+    public ExchangeListener handle(HttpServerExchange exchange) {
+        String path = exchange.head().path();
+        if (path.startsWith(PROMOTE_PATH)) {
+            return promotions.promote(exchange, path.substring(PROMOTE_PATH.length()));
+        }
+        return switch (path) {
+            case "/leases" -> leases.renew(exchange);
+            case "/leases/internal" -> leases.timeToLive(exchange);
+            case "/members/hashkv" -> hashes.hash(exchange);
+            case "/downgrade/enabled" -> downgrades.enabled(exchange);
+            default -> {
+                exchange.respond(CompleteHttpResponse.notFound());
+                yield ExchangeListener.IGNORING;
+            }
+        };
+    }
+}

@@ -1,0 +1,82 @@
+package dev.pharos.server.cluster.peer;
+
+import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.server.network.http.RequestHead;
+import dev.pharos.server.cluster.peer.connection.LocalMember;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and validates the headers in which the sender of a request identifies itself. */
+final class PeerRequestHeaders {
+    /** The version of members that send no version header, as etcd assumes it. */
+    private static final String DEFAULT_VERSION = "2.0.0";
+
+    private final LocalMember self;
+
+    PeerRequestHeaders(LocalMember self) {
+        this.self = self;
+    }
+
+    /** Returns why the sender's request must be rejected; empty if its version and cluster match. */
+    Optional<String> rejection(RequestHead head) {
+        if (!isCompatible(head)) {
+            return Optional.of("incompatible version");
+        }
+        boolean sameCluster = head.header(LocalMember.CLUSTER)
+                .filter(Long.toHexString(self.clusterId())::equals)
+                .isPresent();
+        return sameCluster ? Optional.empty() : Optional.of("cluster ID mismatch");
+    }
+
+    private boolean isCompatible(RequestHead head) {
+        Optional<MemberVersion> theirs = version(head, LocalMember.VERSION);
+        Optional<MemberVersion> theirMinimum = version(head, LocalMember.MINIMUM_VERSION);
+        Optional<MemberVersion> ours = MemberVersion.parse(self.serverVersion());
+        Optional<MemberVersion> ourMinimum = MemberVersion.parse(self.minimumClusterVersion());
+        return theirs.isPresent()
+                && theirMinimum.isPresent()
+                && theirs.get().compareTo(ourMinimum.orElseThrow()) >= 0
+                && theirMinimum.get().compareTo(ours.orElseThrow()) <= 0;
+    }
+
+    private static Optional<MemberVersion> version(RequestHead head, String header) {
+        return MemberVersion.parse(
+                head.header(header).filter(text -> !text.isEmpty()).orElse(DEFAULT_VERSION));
+    }
+
+    /** Whether the sender can't apply the writes of the v2 API. */
+    static boolean lacksV2(RequestHead head) {
+        MemberVersion first = MemberVersion.parse(EtcdVersions.FIRST_WITHOUT_V2).orElseThrow();
+        return head.header(LocalMember.APPLIES_V2).isEmpty()
+                && version(head, LocalMember.VERSION)
+                        .filter(theirs -> theirs.compareTo(first) >= 0)
+                        .isPresent();
+    }
+
+    static Optional<Long> sender(RequestHead head) {
+        return head.header(LocalMember.FROM).flatMap(PeerRequestHeaders::memberId);
+    }
+
+    /** The sender's member ID for event reports; {@code unknown} if it isn't a known peer. */
+    static String senderName(RequestHead head, PeerRegistry registry) {
+        long id = sender(head).map(registry::reportedId).orElse(0L);
+        return id == 0 ? "unknown" : Long.toHexString(id);
+    }
+
+    static Optional<Long> memberId(String hex) {
+        try {
+            return Optional.of(Long.parseUnsignedLong(hex, 16));
+        } catch (NumberFormatException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /** The peer URLs that the sender advertises. */
+    static List<String> peerUrls(RequestHead head) {
+        return head.header(LocalMember.URLS).stream()
+                .flatMap(list -> Arrays.stream(list.split(",")))
+                .filter(url -> !url.isEmpty())
+                .toList();
+    }
+}

@@ -1,0 +1,211 @@
+package dev.pharos.server.cluster.peer;
+
+import dev.pharos.raft.codec.MalformedRecordException;
+import dev.pharos.raft.model.RaftMessage;
+import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.cluster.peer.connection.SnapshotHeaderCodec;
+import dev.pharos.server.cluster.peer.connection.PeerListener;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives one snapshot that another member sends in a POST request. The event loop reads the header and owns the
+ * fields above the line; tasks on {@code writer} save the body and own the fields below it.
+ */
+final class SnapshotReceiveRequest implements ExchangeListener {
+    private static final long PAUSE_ABOVE_BYTES = 1 << 20;
+    private static final long RESUME_BELOW_BYTES = 256 * 1024;
+
+    private final HttpServerExchange exchange;
+    private final SnapshotReceiver receiver;
+    private final PeerListener listener;
+    private final long startNanos = System.nanoTime();
+    private final SnapshotHeaderCodec header;
+    private final SerialExecutor writer;
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private @Nullable InstallSnapshot message;
+
+    /**
+     * The sender's ID for event reports, see {@link PeerRegistry#reportedId}. Written before the first task is added.
+     */
+    private long reportedSender;
+
+    private boolean rejected;
+    private boolean bodyEnded;
+
+    // ---- owned by the writer's tasks ----
+    private @Nullable IncomingSnapshot incoming;
+    private long bytes;
+    private boolean done;
+
+    SnapshotReceiveRequest(HttpServerExchange exchange, SnapshotReceiver receiver) {
+        this.exchange = exchange;
+        this.receiver = receiver;
+        this.header =
+                new SnapshotHeaderCodec(receiver.context().options().limits().maxSnapshotHeaderBytes());
+        this.listener = receiver.context().listener();
+        this.writer = new SerialExecutor(receiver.writerThreads());
+    }
+
+    @Override
+    public void onData(ByteBuf chunk) {
+        if (message == null && !rejected) {
+            readHeader(chunk);
+        }
+        if (message != null && chunk.isReadable()) {
+            enqueue(chunk);
+        }
+    }
+
+    private void readHeader(ByteBuf chunk) {
+        try {
+            boolean isWhole = header.decode(chunk);
+            exchange.setBufferedBytes(isWhole ? 0 : header.heldBytes());
+            if (isWhole) {
+                accept(header.message());
+            }
+        } catch (MalformedRecordException malformed) {
+            rejectMalformed(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    private void accept(Optional<RaftMessage> received) {
+        if (received.isEmpty() || !(received.get() instanceof InstallSnapshot snapshot)) {
+            reject(CompleteHttpResponse.error(400, "wrong raft message type"), "it is not a snapshot message");
+            return;
+        }
+        Optional<CompleteHttpResponse> rejection =
+                PeerMessageFilter.rejection(snapshot, receiver.context().self().id(), receiver.registry());
+        if (rejection.isPresent()) {
+            reject(rejection.get(), "it is not from a member, or not for this one");
+        } else if (!receiver.admit(snapshot.from(), this)) {
+            reject(CompleteHttpResponse.error(503, "too many snapshots are arriving"), "too many are arriving");
+        } else {
+            message = snapshot;
+            exchange.setBufferedBytes(snapshot.snapshot().data().size());
+            reportedSender = receiver.registry().reportedId(snapshot.from());
+            listener.snapshotReceiving(reportedSender);
+            writer.execute(() -> open(snapshot));
+        }
+    }
+
+    private void rejectMalformed(String reason) {
+        reject(CompleteHttpResponse.error(400, "failed to decode raft message (" + reason + ")"), reason);
+    }
+
+    private void reject(CompleteHttpResponse httpResponse, String reason) {
+        rejected = true;
+        String from = PeerRequestHeaders.senderName(exchange.head(), receiver.registry());
+        listener.receiveFailed(from, "a snapshot was refused: " + reason);
+        exchange.respond(httpResponse);
+    }
+
+    private void enqueue(ByteBuf chunk) {
+        byte[] copy = new byte[chunk.readableBytes()];
+        chunk.readBytes(copy);
+        long queued = queuedBytes.addAndGet(copy.length);
+        writer.execute(() -> write(copy));
+        if (queued > PAUSE_ABOVE_BYTES) {
+            exchange.pauseBody();
+        }
+    }
+
+    @Override
+    public void onEnd() {
+        bodyEnded = true;
+        InstallSnapshot snapshot = message;
+        if (snapshot != null) {
+            writer.execute(() -> complete(snapshot));
+        } else if (!rejected) {
+            rejectMalformed(header.isEmpty() ? "EOF" : "unexpected EOF");
+        }
+    }
+
+    @Override
+    public void onDisconnect() {
+        if (!bodyEnded && message != null) {
+            abort("the sender closed the connection");
+        }
+    }
+
+    /** Aborts the snapshot. Any thread. */
+    void abort(String reason) {
+        writer.execute(() -> {
+            if (!done) {
+                fail(reason);
+            }
+        });
+    }
+
+    private void open(InstallSnapshot snapshot) {
+        if (!done) {
+            runStep(() -> incoming = receiver.sink().begin(snapshot.snapshot()));
+        }
+    }
+
+    private void write(byte[] chunk) {
+        IncomingSnapshot target = incoming;
+        if (!done && target != null) {
+            bytes += chunk.length;
+            runStep(() -> target.write(ByteBuffer.wrap(chunk)));
+        }
+        long remaining = queuedBytes.addAndGet(-chunk.length);
+        if (remaining < RESUME_BELOW_BYTES && remaining + chunk.length >= RESUME_BELOW_BYTES) {
+            exchange.executor().execute(exchange::resumeBody);
+        }
+    }
+
+    private void complete(InstallSnapshot snapshot) {
+        IncomingSnapshot target = incoming;
+        if (done || target == null) {
+            return;
+        }
+        runStep(target::complete);
+        if (!done) {
+            done = true;
+            receiver.finished(snapshot.from(), this);
+            listener.received(reportedSender, bytes);
+            listener.snapshotReceived(reportedSender, bytes, Duration.ofNanos(System.nanoTime() - startNanos));
+            receiver.context().inbox().receive(snapshot);
+            exchange.respond(CompleteHttpResponse.empty(204));
+        }
+    }
+
+    /** A step that may block on the disk. */
+    @FunctionalInterface
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private void runStep(Step step) {
+        try {
+            step.run();
+        } catch (IOException | RuntimeException failure) {
+            // The sender gets an error and sends the snapshot again, so everything received is deleted.
+            fail(String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private void fail(String reason) {
+        done = true;
+        IncomingSnapshot target = incoming;
+        incoming = null;
+        if (target != null) {
+            target.abort();
+        }
+        InstallSnapshot snapshot = message;
+        if (snapshot != null) {
+            receiver.finished(snapshot.from(), this);
+            listener.snapshotReceiveFailed(reportedSender, reason);
+        }
+        exchange.respond(CompleteHttpResponse.error(500, "failed to save KV snapshot (" + reason + ")"));
+    }
+}

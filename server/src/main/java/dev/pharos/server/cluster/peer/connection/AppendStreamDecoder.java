@@ -1,0 +1,135 @@
+package dev.pharos.server.cluster.peer.connection;
+
+import dev.pharos.raft.codec.EntryCodec;
+import dev.pharos.raft.codec.MalformedRecordException;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryId;
+import dev.pharos.raft.model.Envelope;
+import dev.pharos.raft.model.RaftMessage.Append;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decodes the frames of a {@code msgapp} stream. Owned by the event loop of the stream. */
+final class AppendStreamDecoder implements FrameDecoder {
+    /** The field that is being read. */
+    private enum FrameField {
+        TYPE,
+        MESSAGE_LENGTH,
+        MESSAGE,
+        COUNT,
+        ENTRY_LENGTH,
+        ENTRY,
+        COMMIT
+    }
+
+    /** Memory of an entry in addition to its bytes. */
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
+
+    private final long from;
+    private final long to;
+    private final int maxBytes;
+    private final DecodedMessageListener listener;
+    private final FrameBuffer buffer = new FrameBuffer();
+    private FrameField field = FrameField.TYPE;
+
+    /** The last entry of the previous frame; the encoder tracks it too. */
+    private EntryId lastEntry = EntryId.ZERO;
+
+    private List<Entry> entries = List.of();
+    private long remainingEntries;
+    private long frameBytes;
+
+    AppendStreamDecoder(long from, long to, int maxBytes, DecodedMessageListener listener) {
+        this.from = from;
+        this.to = to;
+        this.maxBytes = maxBytes;
+        this.listener = listener;
+        expect(FrameField.TYPE, 1);
+    }
+
+    @Override
+    public void decode(ByteBuf in) {
+        while (buffer.fill(in)) {
+            switch (field) {
+                case TYPE -> readType(buffer.firstByte());
+                case MESSAGE_LENGTH -> expect(FrameField.MESSAGE, buffer.readLength(maxBytes));
+                case MESSAGE -> readMessage();
+                case COUNT -> startEntries(buffer.readLong());
+                case ENTRY_LENGTH -> expect(FrameField.ENTRY, entryLength());
+                case ENTRY -> addEntry();
+                case COMMIT -> finishEntries(buffer.readLong());
+            }
+        }
+    }
+
+    private void expect(FrameField nextField, int bytes) {
+        field = nextField;
+        buffer.expect(bytes);
+    }
+
+    private void expectLong(FrameField nextField) {
+        field = nextField;
+        buffer.expectLong();
+    }
+
+    private void readType(int type) {
+        switch (type) {
+            case AppendFrameType.HEARTBEAT -> expect(FrameField.TYPE, 1);
+            case AppendFrameType.ENTRIES -> expectLong(FrameField.COUNT);
+            case AppendFrameType.MESSAGE -> expectLong(FrameField.MESSAGE_LENGTH);
+            default -> throw new MalformedRecordException("unknown frame type " + type + " on a msgapp stream");
+        }
+    }
+
+    private void readMessage() {
+        MessageStreamDecoder.deliver(buffer.reader(), message -> {
+            lastEntry = AppendStreamEncoder.lastEntryOf(message);
+            listener.onMessage(message);
+        });
+        expect(FrameField.TYPE, 1);
+    }
+
+    private void startEntries(long count) {
+        if (count < 0 || count > maxBytes) {
+            throw new MalformedRecordException("a frame claims " + Long.toUnsignedString(count) + " entries");
+        }
+        entries = new ArrayList<>();
+        remainingEntries = count;
+        frameBytes = 0;
+        nextEntry();
+    }
+
+    private void nextEntry() {
+        expectLong(remainingEntries == 0 ? FrameField.COMMIT : FrameField.ENTRY_LENGTH);
+    }
+
+    private int entryLength() {
+        if (frameBytes > maxBytes) {
+            throw new MalformedRecordException("a frame has more entries than fit into " + maxBytes + " bytes");
+        }
+        int length = buffer.readLength(maxBytes - frameBytes);
+        frameBytes += length + ENTRY_OVERHEAD_BYTES;
+        return length;
+    }
+
+    private void addEntry() {
+        entries.add(EntryCodec.read(buffer.reader()));
+        remainingEntries--;
+        nextEntry();
+    }
+
+    private void finishEntries(long commit) {
+        EntryId previous = lastEntry;
+        lastEntry = new EntryId(lastEntry.term(), lastEntry.index() + entries.size());
+        listener.onMessage(new Append(new Envelope(from, to, previous.term()), previous, List.copyOf(entries), commit));
+        entries = List.of();
+        frameBytes = 0;
+        expect(FrameField.TYPE, 1);
+    }
+
+    @Override
+    public long heldBytes() {
+        return frameBytes + buffer.heldBytes();
+    }
+}

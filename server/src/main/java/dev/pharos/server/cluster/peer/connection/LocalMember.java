@@ -1,0 +1,36 @@
+package dev.pharos.server.cluster.peer.connection;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.List;
+
+/**
+ * The identity of this member, which it sends to its peers in HTTP headers.
+ *
+ * @param minimumClusterVersion the lowest cluster version that this member supports
+ */
+public record LocalMember(
+        long id, long clusterId, List<String> peerUrls, String serverVersion, String minimumClusterVersion) {
+    public static final String FROM = "X-Server-From";
+    public static final String VERSION = "X-Server-Version";
+    public static final String MINIMUM_VERSION = "X-Min-Cluster-Version";
+    public static final String CLUSTER = "X-Etcd-Cluster-ID";
+    public static final String URLS = "X-PeerURLs";
+    public static final String TO = "X-Raft-To";
+
+    /** Present if the sender applies v2 writes although its version is one of an etcd that doesn't. */
+    public static final String APPLIES_V2 = "X-Pharos-V2";
+
+    public LocalMember {
+        peerUrls = List.copyOf(peerUrls);
+    }
+
+    /** Adds the headers that every request to another member needs. */
+    void addHeaders(HttpHeaders headers) {
+        headers.set(FROM, Long.toHexString(id))
+                .set(VERSION, serverVersion)
+                .set(MINIMUM_VERSION, minimumClusterVersion)
+                .set(CLUSTER, Long.toHexString(clusterId))
+                .set(APPLIES_V2, "true")
+                .set(URLS, String.join(",", peerUrls));
+    }
+}

@@ -1,0 +1,204 @@
+package dev.pharos.server.cluster.peer.connection;
+
+import dev.pharos.raft.model.RaftMessage;
+import dev.pharos.raft.model.RaftMessage.Append;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.CloseMode;
+import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.OfferResult;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** All connections to one other member. Thread-safe; nothing blocks. */
+public final class PeerConnections {
+    private final PeerConnectionContext context;
+    private final long member;
+    private final PeerAddressRotation rotation = new PeerAddressRotation();
+    private final PeerStatus status;
+    private final RaftMessagePoster poster;
+    private final Prober prober;
+    private final List<PeerStreamReader> streamReaders;
+    private final Map<StreamType, AtomicReference<@Nullable PeerStreamWriter>> streamWriters =
+            new EnumMap<>(StreamType.class);
+    private volatile boolean closed;
+    private volatile boolean lacksV2;
+
+    private PeerConnections(PeerConnectionContext context, long member) {
+        this.context = context;
+        this.member = member;
+        this.status = new PeerStatus(member, context.listener(), context.inbox());
+        this.poster = new RaftMessagePoster(context, member, rotation, status);
+        this.prober = new Prober(context, member, rotation);
+        this.streamReaders = List.of(newReader(StreamType.APPEND), newReader(StreamType.MESSAGE));
+        for (StreamType type : StreamType.values()) {
+            streamWriters.put(type, new AtomicReference<>());
+        }
+    }
+
+    private PeerStreamReader newReader(StreamType type) {
+        return new PeerStreamReader(context, member, type, rotation, status);
+    }
+
+    /** Opens streams from a member, and accepts the streams that it opens. */
+    public static PeerConnections open(PeerConnectionContext context, long member, List<PeerUrl> urls) {
+        PeerConnections connections = new PeerConnections(context, member);
+        connections.rotation.replace(urls);
+        connections.streamReaders.forEach(PeerStreamReader::start);
+        connections.prober.start();
+        return connections;
+    }
+
+    /** Only sends messages in POST requests, without streams: for a sender that isn't known as a member yet. */
+    public static PeerConnections withoutStreams(PeerConnectionContext context, long member, List<PeerUrl> urls) {
+        PeerConnections connections = new PeerConnections(context, member);
+        connections.rotation.replace(urls);
+        return connections;
+    }
+
+    public long member() {
+        return member;
+    }
+
+    /** Changes the peer URLs for the next connection attempts; open connections stay open. */
+    public void updateUrls(List<PeerUrl> urls) {
+        rotation.replace(urls);
+    }
+
+    /** The peer URL to try next. */
+    public Optional<PeerUrl> currentUrl() {
+        return rotation.current();
+    }
+
+    public void markUrlFailed(PeerUrl url) {
+        rotation.markFailed(url);
+    }
+
+    /** Since when the connections have been working, by {@code System.nanoTime}; empty if they aren't. */
+    public OptionalLong activeSince() {
+        return status.activeSince();
+    }
+
+    /** Whether the member couldn't apply the writes of the v2 API when it last connected. */
+    public boolean lacksV2() {
+        return lacksV2;
+    }
+
+    public void setLacksV2(boolean isLacking) {
+        lacksV2 = isLacking;
+    }
+
+    public void markActive() {
+        status.markActive();
+    }
+
+    public void markFailed(String reason) {
+        status.markFailed(reason);
+    }
+
+    /** Sends a message at most once; reports it to the Raft node if it is dropped. */
+    public void send(RaftMessage message) {
+        PeerStreamWriter stream = writerFor(message);
+        OfferResult result = stream == null ? OfferResult.CLOSED : stream.offer(message);
+        if (stream == null ? !poster.post(message) : result != OfferResult.ACCEPTED) {
+            reportDropped(result == OfferResult.FULL ? "too many messages are waiting" : "no stream is open");
+        }
+    }
+
+    private @Nullable PeerStreamWriter writerFor(RaftMessage message) {
+        PeerStreamWriter appends = message instanceof Append ? writer(StreamType.APPEND) : null;
+        return appends != null ? appends : writer(StreamType.MESSAGE);
+    }
+
+    private @Nullable PeerStreamWriter writer(StreamType type) {
+        return writerReference(type).get();
+    }
+
+    private AtomicReference<@Nullable PeerStreamWriter> writerReference(StreamType type) {
+        AtomicReference<@Nullable PeerStreamWriter> reference = streamWriters.get(type);
+        if (reference == null) {
+            throw new IllegalStateException("no writer for streams of type " + type);
+        }
+        return reference;
+    }
+
+    /**
+     * Accepts a stream that the member has requested; an existing one of the same type is closed. Called on the event
+     * loop of the exchange. The response must begin before anything else runs there.
+     */
+    public ExchangeListener accept(StreamType type, HttpServerExchange exchange) {
+        PeerStreamWriter stream = new PeerStreamWriter(this, type, exchange);
+        PeerStreamWriter previous = writerReference(type).getAndSet(stream);
+        if (previous != null) {
+            previous.close(CloseMode.GRACEFUL);
+        }
+        if (closed) {
+            stream.close(CloseMode.ABORT);
+        } else {
+            status.markActive();
+        }
+        return stream;
+    }
+
+    /** Sends keep-alive frames on all streams. */
+    public void heartbeat() {
+        for (StreamType type : StreamType.values()) {
+            PeerStreamWriter stream = writer(type);
+            if (stream != null) {
+                stream.heartbeat();
+            }
+        }
+    }
+
+    /** Closes the connections to a removed member. Its streams end properly, so that it notices. */
+    public void close() {
+        close(CloseMode.GRACEFUL);
+    }
+
+    /** Closes the connections because the network closes. */
+    public void abort() {
+        close(CloseMode.ABORT);
+    }
+
+    private void close(CloseMode mode) {
+        closed = true;
+        streamReaders.forEach(PeerStreamReader::close);
+        prober.close();
+        poster.close();
+        for (StreamType type : StreamType.values()) {
+            PeerStreamWriter stream = writer(type);
+            if (stream != null) {
+                stream.close(mode);
+            }
+        }
+        status.markFailed("the connections are closed");
+    }
+
+    // Called by the stream writers.
+
+    Duration writeTimeout() {
+        return context.options().writeTimeout();
+    }
+
+    void reportSent(long bytes) {
+        context.listener().sent(member, bytes);
+    }
+
+    void writerClosed(StreamType type, PeerStreamWriter stream, String error) {
+        writerReference(type).compareAndSet(stream, null);
+        if (!error.isEmpty()) {
+            status.markFailed(error);
+        }
+    }
+
+    /** Reports that messages were dropped. */
+    void reportDropped(String reason) {
+        context.listener().sendFailed(member, reason);
+        context.inbox().unreachable(member);
+    }
+}

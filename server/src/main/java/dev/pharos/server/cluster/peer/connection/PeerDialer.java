@@ -1,0 +1,86 @@
+package dev.pharos.server.cluster.peer.connection;
+
+import dev.pharos.server.network.EventLoops;
+import dev.pharos.server.network.tls.TlsContext;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpRequestEncoder;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** Opens HTTP connections to other members. Thread-safe. */
+public final class PeerDialer implements AutoCloseable {
+    private static final int MAX_CHUNK_BYTES = 64 * 1024;
+    private static final int MAX_QUEUED_LOOKUPS = 64;
+
+    private final EventLoops eventLoops;
+    private final Duration dialTimeout;
+    private final TlsContext tls;
+    private final ThreadPoolExecutor lookups;
+    private final BackgroundHostResolver resolver;
+
+    public PeerDialer(EventLoops eventLoops, Duration dialTimeout, TlsContext tls) {
+        this.tls = tls;
+        this.eventLoops = eventLoops;
+        this.dialTimeout = dialTimeout;
+        this.lookups = new ThreadPoolExecutor(
+                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_QUEUED_LOOKUPS), task -> {
+                    Thread thread = new Thread(task, "peer-names");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        lookups.allowCoreThreadTimeOut(true);
+        this.resolver = new BackgroundHostResolver(lookups);
+    }
+
+    public EventLoop nextLoop() {
+        return eventLoops.group().next();
+    }
+
+    /**
+     * Connects and adds the handler at the end of the pipeline.
+     *
+     * @param timeout closes the connection if nothing arrives for this long; zero for no timeout
+     */
+    ChannelFuture connect(PeerUrl url, EventLoop loop, Duration timeout, ChannelHandler handler) {
+        return new Bootstrap()
+                .group(loop)
+                .channel(eventLoops.clientChannelType())
+                .resolver(resolver)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) dialTimeout.toMillis())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        if (url.isSecure()) {
+                            channel.pipeline().addLast(tls.newClientHandler(channel, url.host(), url.port()));
+                        }
+                        channel.pipeline()
+                                .addLast(
+                                        new ReadTimeoutHandler(timeout.toNanos(), TimeUnit.NANOSECONDS),
+                                        new HttpRequestEncoder(),
+                                        new HttpResponseDecoder(
+                                                new HttpDecoderConfig().setMaxChunkSize(MAX_CHUNK_BYTES)),
+                                        handler);
+                    }
+                })
+                .connect(InetSocketAddress.createUnresolved(url.host(), url.port()));
+    }
+
+    @Override
+    public void close() {
+        lookups.shutdownNow();
+        resolver.close();
+    }
+}

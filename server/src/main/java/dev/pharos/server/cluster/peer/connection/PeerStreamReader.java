@@ -1,0 +1,137 @@
+package dev.pharos.server.cluster.peer.connection;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one stream from another member open. Owned by an event loop.
+ *
+ * <pre>
+ *   connecting --- 200 ---> open --- closed, timeout, error ---+
+ *      |                                                       v
+ *      +------- rejected, no response -------------------> waiting ---> connecting
+ * </pre>
+ */
+// The handler reports the result of a connection attempt.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class PeerStreamReader {
+    private final PeerConnectionContext context;
+    private final long member;
+    private final StreamType type;
+    private final PeerAddressRotation addresses;
+    private final PeerStatus status;
+    private final EventLoop loop;
+    private @Nullable Channel channel;
+    private boolean closed;
+
+    PeerStreamReader(
+            PeerConnectionContext context,
+            long member,
+            StreamType type,
+            PeerAddressRotation addresses,
+            PeerStatus status) {
+        this.context = context;
+        this.member = member;
+        this.type = type;
+        this.addresses = addresses;
+        this.status = status;
+        this.loop = context.dialer().nextLoop();
+    }
+
+    void start() {
+        loop.execute(this::connect);
+    }
+
+    void close() {
+        loop.execute(() -> {
+            closed = true;
+            if (channel != null) {
+                channel.close();
+            }
+        });
+    }
+
+    private void connect() {
+        if (closed) {
+            return;
+        }
+        PeerUrl url = addresses.current().orElse(null);
+        if (url == null) {
+            reportFailed("the member has no usable peer URL");
+            return;
+        }
+        PeerStreamConnection incoming = new PeerStreamConnection(this, url);
+        context.dialer()
+                .connect(url, loop, context.options().readTimeout(), incoming)
+                .addListener(connected -> {
+                    if (!connected.isSuccess()) {
+                        connectFailed(url, PeerResponse.reasonOf(connected.cause()));
+                    }
+                });
+    }
+
+    // Called by the connection.
+
+    PeerConnectionContext context() {
+        return context;
+    }
+
+    long member() {
+        return member;
+    }
+
+    StreamType type() {
+        return type;
+    }
+
+    /** The connection is established; returns whether it is still needed. */
+    boolean attach(Channel newChannel) {
+        channel = newChannel;
+        return !closed;
+    }
+
+    void opened() {
+        status.markActive();
+        context.listener().streamOpened(member, type);
+    }
+
+    void connectFailed(PeerUrl url, String reason) {
+        addresses.markFailed(url);
+        reportFailed(reason);
+    }
+
+    void rejected(PeerUrl url, int status, String text) {
+        addresses.markFailed(url);
+        context.listener().rejected(member, status, text);
+        reportFailed("HTTP status " + status + " " + text);
+    }
+
+    /** The member has closed the stream, for example because it has accepted a newer one. */
+    void closedByPeer() {
+        reportLost("the member has closed it");
+    }
+
+    void readFailed(String reason) {
+        status.markFailed("cannot read the " + type.pathName() + " stream: " + reason);
+        reportLost(reason);
+    }
+
+    private void reportLost(String reason) {
+        context.listener().streamLost(member, type, reason);
+        reconnectLater();
+    }
+
+    private void reportFailed(String reason) {
+        status.markFailed("cannot open the " + type.pathName() + " stream: " + reason);
+        reconnectLater();
+    }
+
+    private void reconnectLater() {
+        channel = null;
+        if (!closed && !loop.isShuttingDown()) {
+            loop.schedule(this::connect, context.options().redialPause().toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.pharos.server.config.resources;
+
+import dev.pharos.server.network.ConnectionLimit;
+import dev.pharos.server.network.ConnectionLimit.WhenFull;
+import dev.pharos.server.observation.log.LogThrottle;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.server.observation.metrics.ConnectionMetrics;
+import dev.pharos.server.observation.metrics.ConnectionMetrics.ConnectionCounts;
+
+/**
+ * The connection limits for clients, peers and monitoring. Refused connections are counted, and logged now and then.
+ */
+public final class ConnectionLimits {
+    private final ConnectionMetrics metrics;
+    private final ServerLog log;
+    private final ConnectionLimit clients;
+    private final ConnectionLimit peers;
+    private final ConnectionLimit monitoring;
+
+    public ConnectionLimits(ComponentOptions options, ConnectionMetrics metrics, ServerLog log) {
+        FileBudget files = options.files();
+        int perAddress = options.options().service().limits().maxConnectionsPerAddress();
+        this.metrics = metrics;
+        this.log = log;
+        this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REFUSE);
+        this.peers = createLimit("peers", files.peers(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
+        this.monitoring = createLimit("monitoring", files.monitoring(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
+        log.info("dividing the limit of open files")
+                .with("limit", files.limit())
+                .with("files-of-store", files.store())
+                .with("connections-of-clients", options.maxClientConnections())
+                .with("connections-of-peers", files.peers())
+                .write();
+    }
+
+    private ConnectionLimit createLimit(String source, int max, int maxPerAddress, WhenFull whenFull) {
+        ConnectionCounts counts = metrics.from(source);
+        counts.limit().set(max);
+        LogThrottle throttle = new LogThrottle();
+        ConnectionLimit limit = new ConnectionLimit(max, maxPerAddress, whenFull, () -> {
+            counts.refused().increment();
+            long refused = throttle.eventsToLog();
+            if (refused > 0) {
+                log.warn("refusing connections: too many are open, in total or from one address")
+                        .with("from", source)
+                        .with("open", counts.open().value())
+                        .with("limit", max)
+                        .with("limit-per-address", Math.min(max, maxPerAddress))
+                        .with("refused", refused)
+                        .write();
+            }
+        });
+        counts.open().setSource(limit::openConnections);
+        return limit;
+    }
+
+    public ConnectionLimit clients() {
+        return clients;
+    }
+
+    public ConnectionLimit peers() {
+        return peers;
+    }
+
+    public ConnectionLimit monitoring() {
+        return monitoring;
+    }
+}

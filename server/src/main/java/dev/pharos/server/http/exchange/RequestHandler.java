@@ -1,8 +1,0 @@
-package dev.pharos.server.http.exchange;
-
-/** Handles HTTP requests. Called on event loops, so it must not block. */
-@FunctionalInterface
-public interface RequestHandler {
-    /** Starts to handle a request. The returned listener receives the body and other events. */
-    ExchangeListener handle(HttpServerExchange exchange);
-}

@@ -1,7 +1,0 @@
-package dev.pharos.server.metrics.instrument;
-
-/** A metric instrument that can write its current value. */
-public sealed interface Instrument permits CallbackMetric, Counter, Gauge, Histogram, Summary {
-    /** Writes the samples of the current value. */
-    void write(SampleWriter sampleWriter);
-}

@@ -1,0 +1,57 @@
+package dev.pharos.server.network;
+
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Checks that addresses are free to listen on, so that a start can fail before it has written anything. */
+public final class AddressCheck {
+    private AddressCheck() {}
+
+    /**
+     * Binds all TCP addresses and releases them again.
+     *
+     * @throws ListenException for the first address that can't be bound, or that occurs twice
+     */
+    public static void check(List<ListenAddress> addresses, Set<SocketReuse> reuse) {
+        List<ServerSocketChannel> bound = new ArrayList<>();
+        try {
+            for (ListenAddress address : addresses) {
+                if (address instanceof ListenAddress.Tcp tcp && tcp.port() != 0) {
+                    bound.add(bind(tcp, reuse));
+                }
+            }
+        } finally {
+            bound.forEach(AddressCheck::close);
+        }
+    }
+
+    private static ServerSocketChannel bind(ListenAddress.Tcp address, Set<SocketReuse> reuse) {
+        ServerSocketChannel socket = null;
+        try {
+            socket = ServerSocketChannel.open();
+            if (reuse.contains(SocketReuse.PORT)
+                    && socket.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
+                socket.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+            }
+            return socket.bind(EventLoops.socketAddress(address));
+        } catch (IOException refused) {
+            if (socket != null) {
+                close(socket);
+            }
+            throw ListenException.bind(address, refused);
+        }
+    }
+
+    private static void close(ServerSocketChannel socket) {
+        try {
+            socket.close();
+        } catch (IOException failure) {
+            // The socket accepted no connections. If the address is still in use, the start will report it.
+            return;
+        }
+    }
+}

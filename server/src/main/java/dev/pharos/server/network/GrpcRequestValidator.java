@@ -1,0 +1,298 @@
+package dev.pharos.server.network;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.pharos.wire.internal.budget.FieldCount;
+import dev.pharos.wire.internal.GrpcRefusal;
+import io.grpc.ForwardingServerCall;
+import io.grpc.ForwardingServerCallListener;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses requests that are too long, have too many parts or can't be parsed, with the codes and messages of Go's gRPC
+ * server; gRPC Java would answer {@code UNKNOWN}. Responses to calls that have already ended are dropped, because the
+ * event loop of the connection may have stopped.
+ */
+final class GrpcRequestValidator {
+    private GrpcRequestValidator() {}
+
+    /** The reason for refusing a request. Passed on in place of the message, so that the service never sees it. */
+    private record Refused(Status status, int requestBytes) {}
+
+    /** What a request may be. */
+    private record Bounds(int maxBytes, int maxOperations) {}
+
+    static ServerServiceDefinition of(ServerServiceDefinition service, GrpcServerConfig grpc, int maxBytes) {
+        ServerServiceDefinition intercepted = ServerInterceptors.interceptForward(service, grpc.interceptors());
+        Bounds bounds = new Bounds(maxBytes, grpc.maxOperations());
+        List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
+        for (ServerMethodDefinition<?, ?> method : intercepted.getMethods()) {
+            methods.add(check(method, bounds));
+        }
+        return rebuilt(service, methods);
+    }
+
+    /** Creates the same service with other method definitions. */
+    static ServerServiceDefinition rebuilt(
+            ServerServiceDefinition service, List<ServerMethodDefinition<?, ?>> methods) {
+        // The reflection service needs the schema.
+        ServiceDescriptor.Builder descriptor = ServiceDescriptor.newBuilder(
+                        service.getServiceDescriptor().getName())
+                .setSchemaDescriptor(service.getServiceDescriptor().getSchemaDescriptor());
+        methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+        ServerServiceDefinition.Builder rebuilt = ServerServiceDefinition.builder(descriptor.build());
+        methods.forEach(rebuilt::addMethod);
+        return rebuilt.build();
+    }
+
+    private static <Q, A> ServerMethodDefinition<Object, A> check(ServerMethodDefinition<Q, A> method, Bounds bounds) {
+        MethodDescriptor<Q, A> original = method.getMethodDescriptor();
+        MethodDescriptor<Object, A> descriptor = original.toBuilder(
+                        new CheckingMarshaller<>(original.getRequestMarshaller(), bounds),
+                        original.getResponseMarshaller())
+                .build();
+        return ServerMethodDefinition.create(descriptor, new CheckingHandler<>(method));
+    }
+
+    private static final class CheckingMarshaller<Q> implements MethodDescriptor.Marshaller<Object> {
+        private final MethodDescriptor.Marshaller<Q> original;
+        private final Bounds bounds;
+
+        /** Null if its fields are unknown. */
+        private final @Nullable Descriptor type;
+
+        CheckingMarshaller(MethodDescriptor.Marshaller<Q> original, Bounds bounds) {
+            this.original = original;
+            this.bounds = bounds;
+            this.type = original instanceof PrototypeMarshaller<Q> known
+                            && known.getMessagePrototype() instanceof Message prototype
+                    ? prototype.getDescriptorForType()
+                    : null;
+        }
+
+        @Override
+        public InputStream stream(Object value) {
+            throw new UnsupportedOperationException("a server sends no requests");
+        }
+
+        /** Checks the length of compressed messages. That of others was checked before they arrived. */
+        @Override
+        public Object parse(InputStream stream) {
+            int bytes = bounds.maxBytes();
+            try {
+                if (stream instanceof KnownLength) {
+                    bytes = stream.available();
+                    return original.parse(counted(stream));
+                }
+                byte[] content = stream.readNBytes(bytes);
+                long excess = stream.transferTo(OutputStream.nullOutputStream());
+                return excess > 0
+                        ? tooLarge((int) (bytes + excess))
+                        : original.parse(counted(new ByteArrayInputStream(content)));
+            } catch (StatusRuntimeException refused) {
+                // Without a cause, the exception isn't a parse error but a response for the client.
+                return new Refused(refused.getCause() == null ? refused.getStatus() : unreadable(refused), bytes);
+            } catch (RuntimeException | IOException unreadable) {
+                return new Refused(unreadable(unreadable), bytes);
+            }
+        }
+
+        /** Returns the same content after checking that it doesn't consist of too many parts. */
+        private InputStream counted(InputStream stream) throws IOException {
+            if (type == null || stream.available() <= FieldCount.UNCOUNTED_BYTES) {
+                return stream;
+            }
+            InputStream content = stream.markSupported() ? stream : new ByteArrayInputStream(stream.readAllBytes());
+            content.mark(Integer.MAX_VALUE);
+            FieldCount.check(content, type, bounds.maxOperations());
+            content.reset();
+            return content;
+        }
+
+        private Refused tooLarge(int length) {
+            return new Refused(GrpcRefusal.messageTooLarge(length, bounds.maxBytes()), length);
+        }
+
+        private static Status unreadable(Exception unreadable) {
+            return GrpcRefusal.malformedRequest(reason(unreadable));
+        }
+
+        private static String reason(Exception unreadable) {
+            Throwable cause = unreadable.getCause();
+            Throwable informative = cause instanceof InvalidProtocolBufferException ? cause : unreadable;
+            return String.valueOf(informative.getMessage());
+        }
+    }
+
+    private static final class CheckingHandler<Q, A> implements ServerCallHandler<Object, A> {
+        private final MethodDescriptor<Q, A> descriptor;
+        private final ServerCallHandler<Q, A> handler;
+
+        CheckingHandler(ServerMethodDefinition<Q, A> method) {
+            descriptor = method.getMethodDescriptor();
+            handler = method.getServerCallHandler();
+        }
+
+        @Override
+        public ServerCall.Listener<Object> startCall(ServerCall<Object, A> call, Metadata headers) {
+            OriginalCall<Q, A> original = new OriginalCall<>(call, descriptor);
+            return new CheckingListener<>(original, handler.startCall(original, headers));
+        }
+    }
+
+    /** The call as the service sees it. After it was refused or has ended, nothing more is sent. */
+    private static final class OriginalCall<Q, A> extends ForwardingServerCall<Q, A> {
+        private final ServerCall<Object, A> call;
+        private final MethodDescriptor<Q, A> descriptor;
+
+        /** Written by gRPC's callbacks, read by the thread on which the service responds. */
+        private volatile boolean refused;
+
+        /** Written and read like the above. */
+        private volatile boolean ended;
+
+        OriginalCall(ServerCall<Object, A> call, MethodDescriptor<Q, A> descriptor) {
+            this.call = call;
+            this.descriptor = descriptor;
+        }
+
+        @Override
+        // Nothing in a call but its descriptor, overridden below, depends on the type of the requests.
+        @SuppressWarnings("unchecked")
+        protected ServerCall<Q, A> delegate() {
+            return (ServerCall<Q, A>) call;
+        }
+
+        @Override
+        public MethodDescriptor<Q, A> getMethodDescriptor() {
+            return descriptor;
+        }
+
+        void refuse(Refused refusal) {
+            if (!refused) {
+                refused = true;
+                call.close(refusal.status(), new Metadata());
+            }
+        }
+
+        boolean isRefused() {
+            return refused;
+        }
+
+        void ended() {
+            ended = true;
+        }
+
+        private boolean isOpen() {
+            return !refused && !ended;
+        }
+
+        @Override
+        public void sendHeaders(Metadata headers) {
+            if (isOpen()) {
+                super.sendHeaders(headers);
+            }
+        }
+
+        @Override
+        public void sendMessage(A message) {
+            if (isOpen()) {
+                super.sendMessage(message);
+            } else if (message instanceof Closeable closeable) {
+                // Nothing else closes it, and a range that is read while it is sent holds a snapshot of the store.
+                close(closeable);
+            }
+        }
+
+        private static void close(Closeable closeable) {
+            try {
+                closeable.close();
+            } catch (IOException broken) {
+                throw new UncheckedIOException(broken);
+            }
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (isOpen()) {
+                super.close(status, trailers);
+            }
+        }
+    }
+
+    /** Shows a refused request to the service as a cancelled call. */
+    private static final class CheckingListener<Q> extends ForwardingServerCallListener<Object> {
+        private final OriginalCall<Q, ?> call;
+        private final ServerCall.Listener<Q> service;
+        private final @Nullable Http2Call http2 = Http2Call.current();
+
+        CheckingListener(OriginalCall<Q, ?> call, ServerCall.Listener<Q> service) {
+            this.call = call;
+            this.service = service;
+        }
+
+        @Override
+        // Nothing in a listener but onMessage, overridden below, depends on the type of the requests.
+        @SuppressWarnings("unchecked")
+        protected ServerCall.Listener<Object> delegate() {
+            return (ServerCall.Listener<Object>) service;
+        }
+
+        @Override
+        // The marshaller makes either a refusal or a message of the service's type.
+        @SuppressWarnings("unchecked")
+        public void onMessage(Object message) {
+            if (message instanceof Refused refusal) {
+                call.refuse(refusal);
+                if (http2 != null) {
+                    http2.onInvalidRequest(refusal.requestBytes());
+                }
+            } else if (!call.isRefused()) {
+                service.onMessage((Q) message);
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!call.isRefused()) {
+                service.onHalfClose();
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            call.ended();
+            service.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            if (call.isRefused()) {
+                service.onCancel();
+            } else {
+                service.onComplete();
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package dev.pharos.server.network;
+
+import dev.pharos.server.network.limits.ConnectionActivity;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.Tenant;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.FastThreadLocal;
+import org.jspecify.annotations.Nullable;
+
+/** The HTTP/2 stream of a gRPC call. Owned by the event loop of the connection. */
+public final class Http2Call {
+    /** gRPC starts the call on the thread that passes it the headers. */
+    private static final FastThreadLocal<@Nullable Http2Call> CURRENT = new FastThreadLocal<>();
+
+    private static final AttributeKey<Account> FREE_CALL = AttributeKey.valueOf(Http2Call.class, "free");
+
+    private final GrpcHttp2ConnectionHandler connection;
+    private final ChannelHandlerContext ctx;
+    private final int streamId;
+    private volatile @Nullable Tenant admitted;
+
+    Http2Call(GrpcHttp2ConnectionHandler connection, ChannelHandlerContext ctx, int streamId) {
+        this.connection = connection;
+        this.ctx = ctx;
+        this.streamId = streamId;
+    }
+
+    /** An action that may start a call. */
+    interface StartAction {
+        void run() throws Http2Exception;
+    }
+
+    void runAsCurrent(StartAction action) throws Http2Exception {
+        CURRENT.set(this);
+        try {
+            action.run();
+        } finally {
+            CURRENT.set(null);
+        }
+    }
+
+    /** The call that is being started on this thread; null if it doesn't come over a network. */
+    public static @Nullable Http2Call current() {
+        return CURRENT.get();
+    }
+
+    /** Reports that a tenant is charged for the call. Its responses and incomplete requests then count for it, too. */
+    public void admit(Tenant tenant) {
+        admitted = tenant;
+        ConnectionActivity.of(ctx.channel()).onCall(tenant);
+    }
+
+    /** Makes this the connection's one call without a charge, unless the account of an earlier one is still open. */
+    public boolean tryTakeFreeCall(Account account) {
+        Account earlier = ctx.channel().attr(FREE_CALL).get();
+        if (earlier != null && !earlier.isClosed()) {
+            return false;
+        }
+        ctx.channel().attr(FREE_CALL).set(account);
+        return true;
+    }
+
+    boolean isAdmitted() {
+        return admitted != null;
+    }
+
+    /** Opens an account for this call's tenant and connection. Any thread. */
+    Account open(FairBudget budget) {
+        Tenant tenant = admitted;
+        return budget.open(tenant != null ? tenant : Tenant.of(ctx.channel().remoteAddress()), ctx.channel());
+    }
+
+    /** Clients take a refused stream for a server that is unavailable, and resume their watches. */
+    public ChargedCall.Transport transport() {
+        return new ChargedCall.Transport(
+                ctx.channel(), loop(), () -> fail(Http2Error.REFUSED_STREAM, "the client doesn't read its responses"));
+    }
+
+    ChannelHandlerContext ctx() {
+        return ctx;
+    }
+
+    EventLoop loop() {
+        return ctx.channel().eventLoop();
+    }
+
+    /**
+     * Sends data after what gRPC has sent on the stream. The future completes when the data is written to the
+     * connection.
+     */
+    ChannelFuture write(ByteBuf bytes) {
+        ChannelFuture written = connection.encoder().writeData(ctx, streamId, bytes, 0, false, ctx.newPromise());
+        connection.flush(ctx);
+        return written;
+    }
+
+    /** Resets the stream, which ends the call for the client and the server. */
+    void fail(Http2Error code, String reason) {
+        connection.onError(ctx, true, Http2Exception.streamError(streamId, code, reason));
+    }
+
+    /** Reports an invalid request, so that a connection that repeats long ones is slowed down. */
+    void onInvalidRequest(long bytes) {
+        FairReadHandler reader = ctx.pipeline().get(FairReadHandler.class);
+        if (reader != null) {
+            reader.onInvalidRequest(bytes);
+        }
+    }
+}

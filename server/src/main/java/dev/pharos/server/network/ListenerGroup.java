@@ -1,0 +1,109 @@
+package dev.pharos.server.network;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The listeners of a server, from binding the addresses to closing the last connection. */
+public final class ListenerGroup {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final ListenOptions options;
+    private final List<BoundListener> listeners;
+
+    private ListenerGroup(ListenOptions options, List<BoundListener> listeners) {
+        this.options = options;
+        this.listeners = listeners;
+    }
+
+    /**
+     * Binds all addresses, or none.
+     *
+     * @throws ListenException if an address can't be bound
+     */
+    public static ListenerGroup start(ListenOptions options, ListenerProtocols protocols, EventLoops loops) {
+        return start(options, address -> protocols, loops, ConnectionLimit.none());
+    }
+
+    /** Binds all addresses, with a limit of open connections that other listeners may share. */
+    public static ListenerGroup start(
+            ListenOptions options,
+            Function<ListenAddress, ListenerProtocols> protocolsAt,
+            EventLoops loops,
+            ConnectionLimit limit) {
+        List<BoundListener> opened = new ArrayList<>();
+        try {
+            for (ListenAddress address : options.addresses()) {
+                removeOldSocket(address);
+                ListenerProtocols protocols = protocolsAt.apply(address);
+                opened.add(
+                        protocols.grpc().isPresent()
+                                ? GrpcListener.open(address, options, protocols, loops, limit)
+                                : HttpListener.open(address, options, protocols, loops, limit));
+            }
+        } catch (RuntimeException refused) {
+            opened.forEach(BoundListener::shutdown);
+            opened.forEach(BoundListener::shutdownNow);
+            throw refused;
+        }
+        return new ListenerGroup(options, List.copyOf(opened));
+    }
+
+    /** The ports in the order of the addresses; -1 for a Unix socket. */
+    public List<Integer> ports() {
+        return listeners.stream().map(BoundListener::port).toList();
+    }
+
+    /** The port of the first address. */
+    public int port() {
+        return listeners.get(0).port();
+    }
+
+    /**
+     * Stops listening, waits for open calls to finish, and closes the remaining connections after the timeout. Watches
+     * never finish by themselves.
+     */
+    public void stop(Duration drain) throws InterruptedException {
+        shutdown();
+        awaitTermination(drain);
+        shutdownNow();
+    }
+
+    /** Stops listening and asks the clients to finish. */
+    public void shutdown() {
+        listeners.forEach(BoundListener::shutdown);
+    }
+
+    /** Waits until all connections are closed. Returns false if that takes longer than {@code time}. */
+    public boolean awaitTermination(Duration time) throws InterruptedException {
+        long deadline = System.nanoTime() + time.toNanos();
+        boolean empty = true;
+        for (BoundListener boundListener : listeners) {
+            empty &= boundListener.awaitTermination(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+        }
+        return empty;
+    }
+
+    /** Closes the remaining connections. Call it after {@link #shutdown}. */
+    public void shutdownNow() throws InterruptedException {
+        if (!awaitTermination(Duration.ZERO)) {
+            listeners.forEach(BoundListener::shutdownNow);
+            awaitTermination(CLOSE_TIMEOUT);
+        }
+        options.addresses().forEach(ListenerGroup::removeOldSocket);
+    }
+
+    private static void removeOldSocket(ListenAddress address) {
+        if (address instanceof ListenAddress.Unix unix) {
+            try {
+                Files.deleteIfExists(unix.path());
+            } catch (IOException denied) {
+                throw new UncheckedIOException("cannot remove the old socket " + unix.path(), denied);
+            }
+        }
+    }
+}

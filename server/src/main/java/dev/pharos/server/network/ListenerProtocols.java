@@ -1,0 +1,44 @@
+package dev.pharos.server.network;
+
+import dev.pharos.server.network.tls.TlsAcceptor;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The protocols of a listener: gRPC, HTTP/1.1, or both on the same port, with or without TLS. */
+public record ListenerProtocols(
+        Optional<GrpcServerConfig> grpc, Optional<HttpPipeline> http, Optional<TlsAcceptor> tls) {
+    public ListenerProtocols {
+        if (grpc.isEmpty() && http.isEmpty()) {
+            throw new IllegalArgumentException("a listener needs a protocol");
+        }
+    }
+
+    public static ListenerProtocols both(GrpcServerConfig grpc, HttpPipeline http) {
+        return new ListenerProtocols(Optional.of(grpc), Optional.of(http), Optional.empty());
+    }
+
+    public static ListenerProtocols grpcOnly(GrpcServerConfig grpc) {
+        return new ListenerProtocols(Optional.of(grpc), Optional.empty(), Optional.empty());
+    }
+
+    public static ListenerProtocols httpOnly(HttpPipeline http) {
+        return new ListenerProtocols(Optional.empty(), Optional.of(http), Optional.empty());
+    }
+
+    public ListenerProtocols withTls(TlsAcceptor acceptor) {
+        return new ListenerProtocols(grpc, http, Optional.of(acceptor));
+    }
+
+    /**
+     * Puts TLS, if there is any, in front of a new connection. ALPN prefers HTTP/1.1: gRPC clients offer only HTTP/2,
+     * while curl and browsers offer both and want the HTTP pages.
+     */
+    void installTls(Channel connection, Duration timeout) {
+        List<String> names = Stream.concat(http.map(present -> "http/1.1").stream(), grpc.map(present -> "h2").stream())
+                .toList();
+        tls.ifPresent(acceptor -> acceptor.install(connection, names, timeout));
+    }
+}

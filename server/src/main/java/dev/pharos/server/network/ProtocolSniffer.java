@@ -1,0 +1,111 @@
+package dev.pharos.server.network;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.InternalWriteBufferingAndExceptionHandlerUtils;
+import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects the protocol of a connection from its first bytes, installs the handlers for it and removes itself. Owned by
+ * the event loop of the connection.
+ */
+// The pipeline shows that the channel is closed.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ProtocolSniffer extends ByteToMessageDecoder {
+    private static final ProtocolNegotiationEvent NEGOTIATION_START = InternalProtocolNegotiationEvent.getDefault();
+
+    private final Supplier<ChannelHandler> grpc;
+    private final Optional<HttpConnectionGroup> http;
+    private final Duration timeout;
+    private @Nullable ScheduledFuture<?> timeoutTask;
+
+    ProtocolSniffer(Supplier<ChannelHandler> grpc, Optional<HttpConnectionGroup> http, Duration timeout) {
+        this.grpc = grpc;
+        this.http = http;
+        this.timeout = timeout;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        timeoutTask = ctx.executor().schedule((Runnable) ctx::close, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * gRPC starts its negotiation as soon as the connection exists, so the event is held back until the protocol is
+     * known.
+     */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (!event.equals(NEGOTIATION_START)) {
+            super.userEventTriggered(ctx, event);
+        }
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+        try {
+            int available = Math.min(in.readableBytes(), preface.readableBytes());
+            if (http.isEmpty()) {
+                switchToGrpc(ctx);
+            } else if (!in.slice(in.readerIndex(), available).equals(preface.slice(0, available))) {
+                switchToHttp(ctx);
+            } else if (available == preface.readableBytes()) {
+                switchToGrpc(ctx);
+            }
+        } finally {
+            preface.release();
+        }
+    }
+
+    /** Drops the data of a connection that ends before its protocol is known. */
+    @Override
+    protected void decodeLast(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+        in.skipBytes(in.readableBytes());
+    }
+
+    private void switchToGrpc(ChannelHandlerContext ctx) {
+        ctx.pipeline().addBefore(ctx.name(), null, new WriteConsolidationHandler());
+        ctx.pipeline().addAfter(ctx.name(), null, grpc.get());
+        ctx.fireUserEventTriggered(negotiationStart(ctx.pipeline().get(SslHandler.class)));
+        ctx.pipeline().remove(this);
+    }
+
+    /** Calls find the TLS session of their connection among their attributes. */
+    private static ProtocolNegotiationEvent negotiationStart(@Nullable SslHandler tls) {
+        if (tls == null) {
+            return NEGOTIATION_START;
+        }
+        Attributes attributes = Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession())
+                .build();
+        return InternalProtocolNegotiationEvent.withAttributes(NEGOTIATION_START, attributes);
+    }
+
+    private void switchToHttp(ChannelHandlerContext ctx) {
+        InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());
+        http.orElseThrow().add(ctx.channel());
+        ctx.pipeline().remove(this);
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext ctx) {
+        if (timeoutTask != null) {
+            timeoutTask.cancel(false);
+        }
+    }
+}

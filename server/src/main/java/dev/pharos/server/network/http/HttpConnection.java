@@ -1,0 +1,481 @@
+package dev.pharos.server.network.http;
+
+import dev.pharos.server.network.limits.ConnectionActivity;
+import dev.pharos.server.network.limits.InvalidRequestThrottle;
+import dev.pharos.server.network.limits.ReceiveAccount;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles one HTTP/1.1 connection. Requests are processed one after the other: the next one starts when the previous
+ * one has been read and its response sent. Owned by the event loop of the channel.
+ */
+// A failed write shows as the end of the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class HttpConnection extends ChannelDuplexHandler {
+    private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());
+    private static final int MAX_LINE_BYTES = 16 * 1024;
+    private static final int MAX_HEADER_BYTES = 32 * 1024;
+    private static final int MAX_HEADERS = 100;
+    private static final String TOO_MANY_HEADERS = "431 Request Header Fields Too Large";
+    private static final int MAX_PIECE_BYTES = 64 * 1024;
+
+    /** Time limit for the request head, from its first byte. */
+    private static final int HEAD_SECONDS = 30;
+
+    /** Time after which a body without new data is considered abandoned. */
+    private static final int STALLED_SECONDS = 60;
+
+    private static final int IDLE_SECONDS = 300;
+
+    /** Above this limit, pipelined requests stay in the client's socket; one read may exceed it. */
+    private static final int MAX_WAITING_BYTES = 4 * 1024;
+
+    /** An ignored body is read up to this limit, so that the connection can be reused. */
+    private static final int MAX_DISCARDED_BYTES = 256 * 1024;
+
+    /** How long a client may continue to send after the last response. A reset would make it lose the response. */
+    private static final int LINGER_MILLIS = 5_000;
+
+    /** How much the client may send in that time, so that a flood doesn't keep the event loop busy. */
+    private static final int MAX_LINGER_BYTES = 4 * 1024 * 1024;
+
+    /**
+     * After the client has closed its side, time for the responses to pipelined requests. A streaming response may
+     * never end, and the unread requests hide whether the client is still connected.
+     */
+    private static final int LAST_ANSWERS_MILLIS = 5_000;
+
+    private final RequestHandler handler;
+    private final ReceiveBudget budget;
+    private final PausableRequestDecoder decoder;
+    private final InvalidRequestThrottle invalidRequests = new InvalidRequestThrottle(System.nanoTime());
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable ReceiveAccount account;
+    private @Nullable ScheduledFuture<?> headDeadline;
+    private @Nullable HttpServerExchange exchange;
+    private boolean handlingInput;
+    private boolean inputEnded;
+    private boolean closing;
+    private boolean lingering;
+    private boolean throttled;
+    private long bodyBytes;
+    private int idleSeconds;
+
+    private HttpConnection(RequestHandler handler, ReceiveBudget budget) {
+        this.handler = handler;
+        this.budget = budget;
+        HttpDecoderConfig limits = new HttpDecoderConfig()
+                .setMaxInitialLineLength(MAX_LINE_BYTES)
+                .setMaxHeaderSize(MAX_HEADER_BYTES)
+                .setMaxChunkSize(MAX_PIECE_BYTES);
+        this.decoder = new PausableRequestDecoder(limits, this::onRead);
+    }
+
+    /**
+     * Adds the handlers of an HTTP/1.1 server to the end of a pipeline.
+     *
+     * @param budget memory for incomplete requests
+     */
+    public static void install(ChannelPipeline pipeline, RequestHandler handler, ReceiveBudget budget) {
+        HttpConnection connection = new HttpConnection(handler, budget);
+        pipeline.addLast(
+                new IdleStateHandler(STALLED_SECONDS, 0, 0),
+                connection.decoder,
+                new BypassableResponseEncoder(),
+                connection);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        account =
+                budget.open(ctx.channel(), () -> refuse(ctx, "503 Service Unavailable: too many incomplete requests"));
+    }
+
+    private void onRead() {
+        if (context != null) {
+            onAllDecoded(context);
+        }
+    }
+
+    /** Called when all available data is decoded. */
+    private void onAllDecoded(ChannelHandlerContext ctx) {
+        if (lingering && decoder.discardedBytes() > MAX_LINGER_BYTES) {
+            ctx.close();
+        }
+        if (lingering || account == null) {
+            return;
+        }
+        if (exchange == null && inputEnded) {
+            closeAfterWrites(ctx);
+        }
+        if (exchange != null && inputEnded && decoder.undecodedBytes() == 0) {
+            exchange.reportDisconnect();
+        }
+        updateHeadDeadline(ctx);
+        account.setHeldBytes(decoder.heldBytes() + (exchange == null ? 0 : exchange.bufferedBytes()));
+    }
+
+    private void updateHeadDeadline(ChannelHandlerContext ctx) {
+        if (exchange != null || !decoder.isInsideHead()) {
+            cancelHeadDeadline();
+        } else if (headDeadline == null) {
+            headDeadline =
+                    ctx.executor().schedule(() -> refuse(ctx, "408 Request Timeout"), HEAD_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void cancelHeadDeadline() {
+        if (headDeadline != null) {
+            headDeadline.cancel(false);
+            headDeadline = null;
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        try {
+            idleSeconds = 0;
+            if (!lingering && message instanceof HttpObject part) {
+                handlingInput = true;
+                handleInput(ctx, part);
+                handlingInput = false;
+                advance(ctx);
+            }
+        } finally {
+            handlingInput = false;
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    /** Continues with further requests, as far as the current exchange allows. */
+    private void advance(ChannelHandlerContext ctx) {
+        if (handlingInput) {
+            return;
+        }
+        if (exchange != null && canFinish(exchange)) {
+            finish(ctx, exchange);
+        }
+        regulateReading(ctx);
+        if (!decoder.isReading()) {
+            onAllDecoded(ctx);
+        }
+    }
+
+    /** A request without a body always gets its end event together with its head. */
+    private static boolean canFinish(HttpServerExchange current) {
+        return current.isResponseEnded() && (current.isBodyRead() || (!current.keepAlive() && current.hasBody()));
+    }
+
+    private void finish(ChannelHandlerContext ctx, HttpServerExchange finished) {
+        exchange = null;
+        if (!finished.isBodyRead()) {
+            linger(ctx);
+        } else if (!finished.keepAlive() || closing) {
+            closeAfterWrites(ctx);
+        } else if (finished.isBadRequest()) {
+            throttle(ctx, invalidRequests.pauseNanos(bodyBytes, System.nanoTime()));
+        }
+    }
+
+    private void throttle(ChannelHandlerContext ctx, long nanos) {
+        if (nanos > 0) {
+            throttled = true;
+            Runnable resume = () -> {
+                throttled = false;
+                advance(ctx);
+            };
+            ctx.executor().schedule(resume, nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void closeAfterWrites(ChannelHandlerContext ctx) {
+        closing = true;
+        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private void handleInput(ChannelHandlerContext ctx, HttpObject next) {
+        if (next.decoderResult().isFailure()) {
+            refuseMalformed(ctx, next.decoderResult().cause());
+        } else if (next instanceof HttpRequest request) {
+            begin(ctx, request);
+        } else if (next instanceof HttpContent content && exchange != null) {
+            bodyBytes += content.content().readableBytes();
+            handleBody(exchange, content);
+        }
+    }
+
+    private void begin(ChannelHandlerContext ctx, HttpRequest request) {
+        if (request.headers().size() > MAX_HEADERS) {
+            refuse(ctx, TOO_MANY_HEADERS);
+            return;
+        }
+        Optional<String> error = HostHeader.error(request);
+        if (error.isPresent()) {
+            refuse(ctx, error.get());
+            return;
+        }
+        HttpServerExchange started = new HttpServerExchange(ctx, request, new ExchangeConnection(ctx));
+        exchange = started;
+        bodyBytes = 0;
+        if (closing) {
+            started.disableKeepAlive();
+        }
+        runGuarded(started, () -> started.setListener(handler.handle(started)));
+        if (HttpUtil.is100ContinueExpected(request)) {
+            if (started.isResponseEnded()) {
+                // The client may or may not send the body now, so the next request can't be found reliably.
+                started.disableKeepAlive();
+            } else {
+                ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            }
+        }
+    }
+
+    /** An error in the handler of one request must not affect the others on the connection. */
+    private static void runGuarded(HttpServerExchange current, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException broken) {
+            LOG.log(System.Logger.Level.ERROR, "the handler of an HTTP request failed", broken);
+            if (current.hasBegun()) {
+                current.abort();
+            } else {
+                current.respond(CompleteHttpResponse.error(500, "500 Internal Server Error"));
+            }
+        }
+    }
+
+    private static void handleBody(HttpServerExchange reading, HttpContent content) {
+        if (content.content().isReadable()) {
+            if (!reading.isResponseEnded()) {
+                runGuarded(reading, () -> reading.listener().onData(content.content()));
+            } else if (reading.discard(content.content().readableBytes()) > MAX_DISCARDED_BYTES) {
+                reading.disableKeepAlive();
+            }
+        }
+        if (content instanceof LastHttpContent) {
+            reading.markBodyRead();
+            if (!reading.isResponseEnded()) {
+                runGuarded(reading, () -> reading.listener().onEnd());
+            }
+        }
+    }
+
+    private void refuseMalformed(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof TooLongHttpHeaderException) {
+            refuse(ctx, TOO_MANY_HEADERS);
+        } else if (cause instanceof TooLongHttpLineException) {
+            refuse(ctx, "414 Request-URI Too Long");
+        } else {
+            refuse(ctx, "400 Bad Request");
+        }
+    }
+
+    /** Sends an error response and closes the connection, because the rest of the input can't be interpreted. */
+    private void refuse(ChannelHandlerContext ctx, String text) {
+        if (lingering) {
+            return;
+        }
+        HttpServerExchange broken = exchange;
+        exchange = null;
+        if (broken != null) {
+            broken.reportDisconnect();
+        }
+        if (broken == null || !broken.hasBegun()) {
+            ctx.write(refusal(text));
+        }
+        linger(ctx);
+    }
+
+    private static DefaultFullHttpResponse refusal(String text) {
+        int status = Integer.parseInt(text.substring(0, 3));
+        DefaultFullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(status),
+                Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+        response.headers()
+                .set("Content-Type", CompleteHttpResponse.TEXT)
+                .set("Connection", "close")
+                .set("Content-Length", response.content().readableBytes());
+        return response;
+    }
+
+    /**
+     * Sends the pending responses and continues to read for a moment. Otherwise a client that is still sending would
+     * lose its response.
+     */
+    private void linger(ChannelHandlerContext ctx) {
+        lingering = true;
+        cancelHeadDeadline();
+        decoder.discardRest();
+        if (account != null) {
+            account.setHeldBytes(0);
+        }
+        ctx.channel().config().setAutoRead(true);
+        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> ((DuplexChannel) ctx.channel()).shutdownOutput());
+        ctx.executor().schedule((Runnable) ctx::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void regulateReading(ChannelHandlerContext ctx) {
+        if (isIdle()) {
+            ConnectionActivity.of(ctx.channel()).markWaiting();
+        } else {
+            ConnectionActivity.of(ctx.channel()).markServing();
+        }
+        if (lingering) {
+            return;
+        }
+        // If the client doesn't read its responses, no further requests are processed.
+        boolean isWanted = exchange == null
+                ? !closing && !throttled && ctx.channel().isWritable()
+                : !exchange.isBodyRead() && !exchange.isBodyPaused();
+        boolean mayWait = exchange == null || !exchange.isBodyPaused();
+        ctx.channel().config().setAutoRead(isWanted || (mayWait && decoder.undecodedBytes() <= MAX_WAITING_BYTES));
+        decoder.setEnabled(isWanted);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            onInputEnd(ctx);
+        } else if (event instanceof IdleStateEvent) {
+            idleSeconds += STALLED_SECONDS;
+            if (idleSeconds >= (exchange == null ? IDLE_SECONDS : STALLED_SECONDS) && isIdle()) {
+                ctx.close();
+            }
+        }
+    }
+
+    private void onInputEnd(ChannelHandlerContext ctx) {
+        if (lingering) {
+            ctx.close();
+            return;
+        }
+        advance(ctx);
+        if (exchange != null && !exchange.isBodyRead() && decoder.undecodedBytes() == 0) {
+            // The rest of the body will never arrive.
+            exchange.reportDisconnect();
+            ctx.close();
+        } else if (decoder.undecodedBytes() > 0) {
+            ctx.executor().schedule((Runnable) ctx::close, LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private boolean isIdle() {
+        return exchange == null || (!exchange.isBodyRead() && !exchange.isBodyPaused() && !exchange.hasBegun());
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (exchange != null && !exchange.isResponseEnded() && ctx.channel().isWritable()) {
+            exchange.listener().onWritable();
+        }
+        if (exchange == null) {
+            advance(ctx);
+        }
+    }
+
+    /** Called when the listener stops: the current response is completed first. */
+    @Override
+    public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+        closing = true;
+        if (exchange == null) {
+            ctx.close(promise);
+        } else {
+            exchange.disableKeepAlive();
+            ctx.channel().closeFuture().addListener(closed -> promise.trySuccess());
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        lingering = true;
+        if (exchange != null) {
+            exchange.reportDisconnect();
+            exchange = null;
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        cancelHeadDeadline();
+        if (account != null) {
+            account.setHeldBytes(0);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOG.log(System.Logger.Level.DEBUG, "an HTTP connection failed", cause);
+        ctx.close();
+    }
+
+    /** The operations that the current exchange may call. */
+    private final class ExchangeConnection implements HttpServerExchange.Connection {
+        private final ChannelHandlerContext ctx;
+
+        ExchangeConnection(ChannelHandlerContext ctx) {
+            this.ctx = ctx;
+        }
+
+        @Override
+        public void onResponseEnded() {
+            advance(ctx);
+        }
+
+        @Override
+        public void onReadingChanged() {
+            regulateReading(ctx);
+        }
+
+        @Override
+        public void switchProtocol(ProtocolUpgrade upgrade, HttpRequest head) {
+            exchange = null;
+            lingering = true;
+            upgrade.takeOver(
+                    ctx,
+                    new DefaultFullHttpRequest(
+                            head.protocolVersion(),
+                            head.method(),
+                            head.uri(),
+                            Unpooled.EMPTY_BUFFER,
+                            head.headers(),
+                            new DefaultHttpHeaders()),
+                    budget);
+            ctx.channel().config().setAutoRead(true);
+            ctx.pipeline().remove(HttpConnection.this);
+        }
+    }
+}

@@ -1,0 +1,381 @@
+package dev.pharos.server.network.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpMessageDecoderResult;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+
+/**
+ * One HTTP request and its response. Owned by the event loop of the connection; only {@link #respond} may be called on
+ * any thread.
+ */
+// A failed write shows as the end of the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class HttpServerExchange {
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
+
+    // Netty's constants are in lower case, which scripts that search for headers don't expect.
+    private static final String CONNECTION = "Connection";
+    private static final int PARAMETER_BYTES = 200;
+
+    /** A body up to this size is copied behind the head: the kernel sends one buffer faster than two. */
+    private static final int MAX_COPIED_BYTES = 16 * 1024;
+
+    private record FormattedDate(long second, String text) {}
+
+    /** A cache for all connections: the header changes once per second, and formatting it takes long. */
+    private static volatile FormattedDate lastDate = new FormattedDate(0, "");
+
+    /** The operations of the connection for the current exchange. */
+    interface Connection {
+        /** The response has ended. */
+        void onResponseEnded();
+
+        /** The body was paused or resumed. */
+        void onReadingChanged();
+
+        void switchProtocol(ProtocolUpgrade upgrade, HttpRequest request);
+    }
+
+    private final ChannelHandlerContext ctx;
+    private final HttpRequest request;
+    private final RequestHead head;
+    private final Connection connection;
+    private final ResponseHeaders responseHeaders = new ResponseHeaders();
+    private ExchangeListener listener = ExchangeListener.IGNORING;
+    private boolean keepAlive;
+    private boolean bodyRead;
+    private boolean started;
+    private boolean ended;
+    private boolean badRequest;
+    private boolean disconnectReported;
+    private boolean bodyPaused;
+    private long discardedBytes;
+    private long bufferedBytes;
+
+    HttpServerExchange(ChannelHandlerContext ctx, HttpRequest request, Connection connection) {
+        this.ctx = ctx;
+        this.request = request;
+        this.head = RequestHead.of(request);
+        this.connection = connection;
+        this.keepAlive = HttpUtil.isKeepAlive(request);
+    }
+
+    public RequestHead head() {
+        return head;
+    }
+
+    /** The path and the query as they were sent, with one character for each byte. */
+    public String target() {
+        return RequestHead.withoutOrigin(request.uri());
+    }
+
+    /** Whether a response can still be sent. */
+    public boolean isConnected() {
+        return ctx.channel().isActive();
+    }
+
+    public SocketAddress remoteAddress() {
+        return ctx.channel().remoteAddress();
+    }
+
+    /** Whether the listener is bound to a loopback address. */
+    public boolean isFromLoopbackListener() {
+        Channel listener = ctx.channel().parent();
+        return listener != null
+                && listener.localAddress() instanceof InetSocketAddress tcp
+                && tcp.getAddress().isLoopbackAddress();
+    }
+
+    /** The TLS session of the connection; empty without TLS. */
+    public Optional<SSLSession> tlsSession() {
+        return Optional.ofNullable(ctx.pipeline().get(SslHandler.class))
+                .map(tls -> tls.engine().getSession());
+    }
+
+    /** The event loop of the connection. */
+    public Executor executor() {
+        return ctx.executor();
+    }
+
+    /** Runs a task on the event loop later. */
+    public Future<?> schedule(Runnable task, Duration delay) {
+        return ctx.executor().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Adds a header to the response, whatever it will be. */
+    public void addHeader(String name, String value) {
+        responseHeaders.set(name, value);
+    }
+
+    /** Sends a complete response. Thread-safe. Has no effect if the client is gone or a response has started. */
+    public void respond(CompleteHttpResponse httpResponse) {
+        respond(httpResponse, () -> {});
+    }
+
+    /**
+     * Sends a complete response.
+     *
+     * @param onSent runs when the response is sent or dropped
+     */
+    public void respond(CompleteHttpResponse httpResponse, Runnable onSent) {
+        if (ctx.executor().inEventLoop()) {
+            answerOnLoop(httpResponse, onSent);
+        } else {
+            ctx.executor().execute(() -> answerOnLoop(httpResponse, onSent));
+        }
+    }
+
+    private void answerOnLoop(CompleteHttpResponse httpResponse, Runnable onSent) {
+        if (started || ended || !ctx.channel().isActive()) {
+            httpResponse.body().release();
+            onSent.run();
+            return;
+        }
+        int status = httpResponse.status();
+        ByteBuf body = httpResponse.body();
+        completeHeaders(status, httpResponse.headers());
+        if (status != HttpResponseStatus.NO_CONTENT.code()) {
+            responseHeaders.set("Content-Length", Integer.toString(body.readableBytes()));
+        }
+        byte[] encodedHead = responseHeaders.encode(statusOf(status));
+        int bodyBytes = allowsBody(status) ? body.readableBytes() : 0;
+        int copiedBytes = bodyBytes <= MAX_COPIED_BYTES ? bodyBytes : 0;
+        ByteBuf last = ctx.alloc()
+                .ioBuffer(encodedHead.length + copiedBytes)
+                .writeBytes(encodedHead)
+                .writeBytes(body, body.readerIndex(), copiedBytes);
+        if (copiedBytes == bodyBytes) {
+            body.release();
+        } else {
+            ctx.write(last);
+            last = body;
+        }
+        started = true;
+        ended = true;
+        ctx.writeAndFlush(last).addListener(written -> onSent.run());
+        connection.onResponseEnded();
+    }
+
+    private boolean allowsBody(int status) {
+        return !head.method().equals("HEAD")
+                && status != HttpResponseStatus.NO_CONTENT.code()
+                && status != HttpResponseStatus.NOT_MODIFIED.code();
+    }
+
+    /** Starts a response of unknown length. */
+    public void startResponse(int status, Map<String, String> headers) {
+        started = true;
+        completeHeaders(status, headers);
+        HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, statusOf(status));
+        responseHeaders.copyTo(response.headers());
+        if (request.protocolVersion().isKeepAliveDefault()) {
+            response.headers().set("Transfer-Encoding", "chunked");
+        } else {
+            keepAlive = false;
+            response.headers().set(CONNECTION, "close");
+        }
+        ctx.writeAndFlush(response);
+    }
+
+    public boolean hasBegun() {
+        return started;
+    }
+
+    /**
+     * Writes a part of the response and takes ownership of the buffer. If {@link #isWritable} returns false, wait for
+     * {@link ExchangeListener#onWritable}.
+     */
+    public void write(ByteBuf piece) {
+        if (ended || head.method().equals("HEAD")) {
+            piece.release();
+        } else {
+            ctx.writeAndFlush(new DefaultHttpContent(piece));
+        }
+    }
+
+    /**
+     * Writes a part of the response and takes ownership of the buffer.
+     *
+     * @param onSent runs when the part is sent or dropped
+     */
+    public void write(ByteBuf piece, Runnable onSent) {
+        if (ended) {
+            piece.release();
+            onSent.run();
+        } else {
+            ctx.writeAndFlush(new DefaultHttpContent(piece)).addListener(written -> onSent.run());
+        }
+    }
+
+    public boolean isWritable() {
+        return ctx.channel().isWritable();
+    }
+
+    /** Ends a response that was started with {@link #startResponse}. */
+    public void endResponse() {
+        if (!ended) {
+            ended = true;
+            ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+            connection.onResponseEnded();
+        }
+    }
+
+    /** Aborts the response by closing the connection, so that the client notices that it is incomplete. */
+    public void abort() {
+        ended = true;
+        ctx.close();
+    }
+
+    /** Stops reading the body until {@link #resumeBody}. Data that was already read is still delivered. */
+    public void pauseBody() {
+        setPaused(true);
+    }
+
+    public void resumeBody() {
+        setPaused(false);
+    }
+
+    private void setPaused(boolean paused) {
+        if (bodyPaused != paused) {
+            bodyPaused = paused;
+            connection.onReadingChanged();
+        }
+    }
+
+    /** The announced length of the body; 0 if unknown. */
+    long contentLength() {
+        return HttpUtil.getContentLength(request, 0L);
+    }
+
+    /**
+     * Sets how many bytes of the incomplete body the listener buffers now. If all connections together buffer too much,
+     * the largest are refused, and their listeners are told that the client is gone.
+     */
+    public void setBufferedBytes(long bytes) {
+        bufferedBytes = bytes;
+    }
+
+    /** Switches the connection to another protocol instead of responding. Call it only after the body has ended. */
+    public void upgrade(ProtocolUpgrade upgrade) {
+        ended = true;
+        started = true;
+        connection.switchProtocol(upgrade, request);
+    }
+
+    private void completeHeaders(int status, Map<String, String> headers) {
+        badRequest = status == HttpResponseStatus.BAD_REQUEST.code();
+        headers.forEach(responseHeaders::set);
+        responseHeaders.set("Date", currentDate());
+        if (!keepAlive) {
+            responseHeaders.set(CONNECTION, "close");
+        } else if (!request.protocolVersion().isKeepAliveDefault()) {
+            responseHeaders.set(CONNECTION, "keep-alive");
+        }
+    }
+
+    private static String currentDate() {
+        long second = System.currentTimeMillis() / 1000;
+        FormattedDate date = lastDate;
+        if (date.second() != second) {
+            date = new FormattedDate(second, DATE.format(Instant.ofEpochSecond(second)));
+            lastDate = date;
+        }
+        return date.text();
+    }
+
+    private static HttpResponseStatus statusOf(int status) {
+        return status == 499
+                ? new HttpResponseStatus(499, "Client Closed Request")
+                : HttpResponseStatus.valueOf(status);
+    }
+
+    // Methods for the connection.
+
+    void setListener(ExchangeListener listener) {
+        this.listener = listener;
+    }
+
+    ExchangeListener listener() {
+        return listener;
+    }
+
+    void markBodyRead() {
+        bodyRead = true;
+    }
+
+    boolean isBodyRead() {
+        return bodyRead;
+    }
+
+    boolean isBodyPaused() {
+        return bodyPaused && !ended;
+    }
+
+    /** The memory that the body and a long head use until the exchange is over. */
+    long bufferedBytes() {
+        return ended ? 0 : bufferedBytes + headBytes();
+    }
+
+    /** About how much memory the head uses. A short parameter takes much more as objects than as text. */
+    public long headBytes() {
+        long text = request.decoderResult() instanceof HttpMessageDecoderResult sizes ? 2L * sizes.totalSize() : 0;
+        return text + (long) PARAMETER_BYTES * head.query().count();
+    }
+
+    boolean hasBody() {
+        return HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0;
+    }
+
+    boolean isResponseEnded() {
+        return ended;
+    }
+
+    boolean isBadRequest() {
+        return badRequest;
+    }
+
+    boolean keepAlive() {
+        return keepAlive;
+    }
+
+    void disableKeepAlive() {
+        keepAlive = false;
+    }
+
+    long discard(int bytes) {
+        discardedBytes += bytes;
+        return discardedBytes;
+    }
+
+    void reportDisconnect() {
+        if (!ended && !disconnectReported) {
+            disconnectReported = true;
+            listener.onDisconnect();
+        }
+    }
+}

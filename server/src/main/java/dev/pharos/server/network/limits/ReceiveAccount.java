@@ -1,0 +1,83 @@
+package dev.pharos.server.network.limits;
+
+import dev.pharos.wire.internal.budget.Tenant;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/** Tracks the bytes of incomplete messages that one connection buffers. Owned by the event loop of the connection. */
+public final class ReceiveAccount {
+    private final ReceiveBudget budget;
+    private final Supplier<Tenant> tenant;
+    private final Executor loop;
+    private final Runnable refuse;
+
+    /** Written by the event loop, read by the thread that frees memory. */
+    private volatile long held;
+
+    /** Set by the thread that frees memory, reset by the event loop when the connection has dropped its data. */
+    private final AtomicBoolean refused = new AtomicBoolean();
+
+    ReceiveAccount(ReceiveBudget budget, Supplier<Tenant> tenant, Executor loop, Runnable refuse) {
+        this.tenant = tenant;
+        this.budget = budget;
+        this.loop = loop;
+        this.refuse = refuse;
+    }
+
+    /**
+     * Sets the number of bytes that the connection buffers now. If that is too much, the connection is refused before
+     * or soon after this method returns, so call it last.
+     */
+    public void setHeldBytes(long bytes) {
+        long counted = bytes > ReceiveBudget.UNCOUNTED_BYTES ? bytes : 0;
+        long before = held;
+        if (counted != before) {
+            held = counted;
+            budget.changed(this, before, counted);
+        }
+        if (counted == 0) {
+            if (before != 0) {
+                refused.set(false);
+            }
+        } else if (refused.get()) {
+            refuse.run();
+        }
+    }
+
+    Tenant tenant() {
+        return tenant.get();
+    }
+
+    long heldBytes() {
+        return held;
+    }
+
+    boolean isRefused() {
+        return refused.get();
+    }
+
+    /** Asks the event loop to drop the buffered data. Returns false if that was already asked. Thread-safe. */
+    boolean refuse() {
+        boolean isFirst = refused.compareAndSet(false, true);
+        if (isFirst) {
+            try {
+                loop.execute(this::dropIfStillHeld);
+            } catch (RejectedExecutionException closing) {
+                // The connection closes with its event loop.
+                return false;
+            }
+        }
+        return isFirst;
+    }
+
+    /** The connection may have dropped its data in the meantime. */
+    private void dropIfStillHeld() {
+        if (held == 0) {
+            refused.set(false);
+        } else if (refused.get()) {
+            refuse.run();
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.pharos.server.observation.health;
+
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.http.RequestHandler;
+
+/** Handles {@code /version}: the versions of the server, the cluster and the storage as JSON. */
+public final class VersionPage implements RequestHandler {
+    private final MemberHealthSource member;
+
+    public VersionPage(MemberHealthSource member) {
+        this.member = member;
+    }
+
+    @Override
+    public ExchangeListener handle(HttpServerExchange exchange) {
+        exchange.respond(
+                exchange.head().isGet()
+                        ? CompleteHttpResponse.json(
+                                200,
+                                "{\"etcdserver\":\"" + member.serverVersion() + "\",\"etcdcluster\":\""
+                                        + member.clusterVersion() + "\",\"storage\":\"" + member.storageVersion()
+                                        + "\"}")
+                        : CompleteHttpResponse.methodNotAllowed("GET"));
+        return ExchangeListener.IGNORING;
+    }
+}

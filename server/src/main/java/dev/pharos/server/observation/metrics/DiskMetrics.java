@@ -1,0 +1,66 @@
+package dev.pharos.server.observation.metrics;
+
+import dev.pharos.server.observation.metrics.instrument.Buckets;
+import dev.pharos.server.observation.metrics.instrument.Gauge;
+import dev.pharos.server.observation.metrics.instrument.Histogram;
+import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+
+/** Metrics of disk operations: the write-ahead log, the store and snapshots. Histograms are in seconds. */
+public final class DiskMetrics {
+    public final Histogram logSync;
+    public final Histogram logWrite;
+
+    /** Bytes written to the write-ahead log. */
+    public final Gauge logBytes;
+
+    /** Committing a batch to the store. */
+    public final Histogram commit;
+
+    public final Histogram defrag;
+
+    /** 1 during a defragmentation. */
+    public final Gauge defragInflight;
+
+    /** Streaming a snapshot to a client or member. */
+    public final Histogram snapshot;
+
+    public final Histogram snapshotRecordSync;
+    public final Histogram snapshotDbSync;
+    public final Histogram snapshotDbSave;
+    public final Histogram snapshotRecordSave;
+
+    DiskMetrics(MetricRegistry registry) {
+        logSync = registry.histogram(
+                "etcd_disk_wal_fsync_duration_seconds", "Time to sync log entries to disk.", StandardBuckets.DISK);
+        logWrite = registry.histogram(
+                "etcd_disk_wal_write_duration_seconds", "Time to write to the log.", StandardBuckets.DISK);
+        logBytes = registry.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.");
+        commit = registry.histogram(
+                "etcd_disk_backend_commit_duration_seconds",
+                "Time to commit a batch to the store.",
+                StandardBuckets.DISK);
+        defrag = registry.histogram(
+                "etcd_disk_backend_defrag_duration_seconds",
+                "Duration of defragmentations.",
+                Buckets.exponential(0.1, 2, 13));
+        defragInflight = registry.gauge("etcd_disk_defrag_inflight", "1 during a defragmentation.");
+        snapshot = registry.histogram(
+                "etcd_disk_backend_snapshot_duration_seconds",
+                "Time to stream a snapshot.",
+                Buckets.exponential(0.01, 2, 17));
+        snapshotRecordSync = registry.histogram(
+                "etcd_snap_fsync_duration_seconds", "Time to sync a snapshot's record to disk.", StandardBuckets.DISK);
+        snapshotDbSync = registry.histogram(
+                "etcd_snap_db_fsync_duration_seconds",
+                "Time to sync a received snapshot to disk.",
+                StandardBuckets.DISK);
+        snapshotDbSave = registry.histogram(
+                "etcd_snap_db_save_total_duration_seconds",
+                "Time to receive a snapshot and sync it to disk.",
+                StandardBuckets.TRANSFER);
+        snapshotRecordSave = registry.histogram(
+                "etcd_debugging_snap_save_total_duration_seconds",
+                "Time to save a snapshot's record.",
+                StandardBuckets.DISK);
+    }
+}

@@ -1,0 +1,29 @@
+package dev.pharos.server.observation.metrics;
+
+import dev.pharos.server.observation.metrics.instrument.Buckets;
+import dev.pharos.server.observation.metrics.instrument.Counter;
+import dev.pharos.server.observation.metrics.instrument.Histogram;
+import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+
+/** Metrics of leases. */
+public final class LeaseMetrics {
+    public final Counter granted;
+    public final Counter revoked;
+
+    /** Renewals handled by this member as leader. */
+    public final Counter renewed;
+
+    public final Counter expired;
+
+    /** The granted TTLs in seconds. */
+    public final Histogram ttl;
+
+    LeaseMetrics(MetricRegistry registry) {
+        granted = registry.counter("etcd_debugging_lease_granted_total", "Leases granted.");
+        revoked = registry.counter("etcd_debugging_lease_revoked_total", "Leases revoked.");
+        renewed = registry.counter("etcd_debugging_lease_renewed_total", "Renewals handled by this leader.");
+        expired = registry.counter("etcd_debugging_server_lease_expired_total", "Leases expired.");
+        ttl = registry.histogram(
+                "etcd_debugging_lease_ttl_total", "TTLs of granted leases in seconds.", Buckets.exponential(1, 2, 24));
+    }
+}

@@ -1,0 +1,128 @@
+package dev.pharos.server.observation.metrics;
+
+import dev.pharos.server.observation.metrics.instrument.Buckets;
+import dev.pharos.server.observation.metrics.instrument.Counter;
+import dev.pharos.server.observation.metrics.instrument.Gauge;
+import dev.pharos.server.observation.metrics.instrument.Histogram;
+import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
+import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
+
+/** Metrics of the traffic between members. The labels are member IDs in hexadecimal. */
+public final class NetworkMetrics {
+    private final LabelledMetric<Counter> sentBytes;
+    private final LabelledMetric<Counter> sentFailures;
+    private final LabelledMetric<Counter> receivedBytes;
+    private final LabelledMetric<Counter> receivedFailures;
+    private final LabelledMetric<Histogram> roundTrips;
+    private final LabelledMetric<Gauge> known;
+    private final LabelledMetric<Gauge> active;
+    private final LabelledMetric<Counter> disconnected;
+    private final Direction sending;
+    private final Direction receiving;
+
+    NetworkMetrics(MetricRegistry registry) {
+        sentBytes = registry.counters("etcd_network_peer_sent_bytes_total", "Bytes sent to a member.", "To");
+        sentFailures =
+                registry.counters("etcd_network_peer_sent_failures_total", "Failures to send to a member.", "To");
+        receivedBytes =
+                registry.counters("etcd_network_peer_received_bytes_total", "Bytes received from a member.", "From");
+        receivedFailures = registry.counters(
+                "etcd_network_peer_received_failures_total", "Failures to receive from a member.", "From");
+        roundTrips = registry.histograms(
+                "etcd_network_peer_round_trip_time_seconds",
+                "Round-trip time of probes to a member.",
+                Buckets.exponential(0.0001, 2, 16),
+                "To");
+        known = registry.gauges(
+                "etcd_network_known_peers",
+                "1 for each member, this one included; 0 for those removed.",
+                "Local",
+                "Remote");
+        active = registry.gauges("etcd_network_active_peers", "1 for each connected member.", "Local", "Remote");
+        disconnected = registry.counters(
+                "etcd_network_disconnected_peers_total", "Lost connections to a member.", "Local", "Remote");
+        sending = new Direction(registry, "send", "To");
+        receiving = new Direction(registry, "receive", "From");
+    }
+
+    /** Returns the series of one peer, and creates those that don't exist yet. */
+    public Peer peer(long member) {
+        String id = Long.toHexString(member);
+        return new Peer(
+                sentBytes.with(id),
+                sentFailures.with(id),
+                receivedBytes.with(id),
+                receivedFailures.with(id),
+                roundTrips.with(id));
+    }
+
+    /** Counts data from an address that was unreadable or didn't belong to a member. */
+    public void receiveFailed(String address) {
+        receivedFailures.with(address).increment();
+    }
+
+    /** The series of snapshots sent to a member. */
+    public SnapshotTransfers snapshotsTo(long member) {
+        return sending.with(Long.toHexString(member));
+    }
+
+    /** The series of snapshots received from a member. */
+    public SnapshotTransfers snapshotsFrom(long member) {
+        return receiving.with(Long.toHexString(member));
+    }
+
+    /** Records that {@code remote}, which may be the local member, belongs to the cluster. */
+    public void memberAdded(long local, long remote) {
+        known.with(Long.toHexString(local), Long.toHexString(remote)).set(1);
+    }
+
+    /** Records that {@code remote} was removed from the cluster. */
+    public void memberRemoved(long local, long remote) {
+        known.with(Long.toHexString(local), Long.toHexString(remote)).set(0);
+    }
+
+    public void connected(long local, long remote) {
+        active.with(Long.toHexString(local), Long.toHexString(remote)).set(1);
+    }
+
+    /** Records the loss of a connection. */
+    public void disconnected(long local, long remote) {
+        active.with(Long.toHexString(local), Long.toHexString(remote)).set(0);
+        disconnected.with(Long.toHexString(local), Long.toHexString(remote)).increment();
+    }
+
+    /** The series of one peer. Round trips are in seconds. */
+    public record Peer(
+            Counter sentBytes,
+            Counter sentFailures,
+            Counter receivedBytes,
+            Counter receivedFailures,
+            Histogram roundTrip) {}
+
+    /** Snapshot transfers: running, succeeded and failed ones, and their duration in seconds. */
+    public record SnapshotTransfers(Gauge inflight, Counter successes, Counter failures, Histogram duration) {}
+
+    private static final class Direction {
+        private final LabelledMetric<Gauge> inflights;
+        private final LabelledMetric<Counter> successes;
+        private final LabelledMetric<Counter> failures;
+        private final LabelledMetric<Histogram> durations;
+
+        Direction(MetricRegistry registry, String verb, String label) {
+            String prefix = "etcd_network_snapshot_" + verb;
+            inflights = registry.gauges(prefix + "_inflights_total", "Snapshot transfers in progress.", label);
+            successes = registry.counters(prefix + "_success", "Successful snapshot transfers.", label);
+            failures = registry.counters(prefix + "_failures", "Failed snapshot transfers.", label);
+            durations = registry.histograms(
+                    prefix + "_total_duration_seconds",
+                    "Duration of snapshot transfers.",
+                    StandardBuckets.TRANSFER,
+                    label);
+        }
+
+        SnapshotTransfers with(String member) {
+            return new SnapshotTransfers(
+                    inflights.with(member), successes.with(member), failures.with(member), durations.with(member));
+        }
+    }
+}

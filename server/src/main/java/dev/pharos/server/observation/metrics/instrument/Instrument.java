@@ -1,0 +1,7 @@
+package dev.pharos.server.observation.metrics.instrument;
+
+/** A metric instrument that can write its current value. */
+public sealed interface Instrument permits CallbackMetric, Counter, Gauge, Histogram, Summary {
+    /** Writes the samples of the current value. */
+    void write(SampleWriter sampleWriter);
+}

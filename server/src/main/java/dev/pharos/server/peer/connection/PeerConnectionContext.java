@@ -1,9 +1,0 @@
-package dev.pharos.server.peer.connection;
-
-/** What the connections to all members share. */
-public record PeerConnectionContext(
-        LocalMember self,
-        PeerConnectionOptions options,
-        PeerDialer dialer,
-        DeferredInbox inbox,
-        PeerListener listener) {}

@@ -1,0 +1,192 @@
+package dev.pharos.server.process;
+
+import dev.pharos.kvstore.activestore.ActiveStore;
+import dev.pharos.kvstore.backup.Backup;
+import dev.pharos.kvstore.lease.LeaseRenewals;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.AuthOperations;
+import dev.pharos.kvstore.operations.ClusterOperations;
+import dev.pharos.kvstore.operations.ClusterOperations.ReconfigurationMode;
+import dev.pharos.kvstore.operations.DowngradeOperations;
+import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.LeaderForwarder;
+import dev.pharos.kvstore.operations.LeaderTransfer;
+import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.operations.LeaseProposer;
+import dev.pharos.kvstore.operations.MaintenanceOperations;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.QuotaEnforcer;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
+import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.api.locks.ElectionService;
+import dev.pharos.server.api.locks.LocalKvClient;
+import dev.pharos.server.api.locks.LockService;
+import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.cluster.peer.DowngradeRequestHandler;
+import dev.pharos.server.cluster.peer.HashKvRequestHandler;
+import dev.pharos.server.cluster.peer.LeaseRequestHandler;
+import dev.pharos.server.cluster.peer.PeerApiRouter;
+import dev.pharos.server.cluster.peer.PromotionRequestHandler;
+import dev.pharos.server.config.resources.ComponentOptions;
+import dev.pharos.server.config.resources.WorkerPools;
+import dev.pharos.server.api.grpc.AuthService;
+import dev.pharos.server.api.grpc.ClusterService;
+import dev.pharos.server.api.grpc.KvService;
+import dev.pharos.server.api.grpc.LeaseService;
+import dev.pharos.server.api.grpc.MaintenanceService;
+import dev.pharos.server.api.grpc.RangeCallHandler;
+import dev.pharos.server.api.grpc.SnapshotStreamer;
+import dev.pharos.server.api.grpc.WatchService;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.error.EtcdError;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Creates and holds all gRPC services of a member, and the handlers for requests from peers. */
+public final class GrpcServiceSet implements AutoCloseable {
+    /** Memory per byte of a message that is sent as JSON. */
+    private static final long JSON_MEMORY_FACTOR = 3;
+
+    private final KvOperations kv;
+    private final ClusterOperations cluster;
+    private final SnapshotStreamer snapshots;
+    private final RequestHandler peerApi;
+    private final LeaseOperations leaseOperations;
+    private final LeaseService leases;
+    private final long quotaBytes;
+    private final WatchHub hub;
+    private final List<ServerServiceDefinition> definitions;
+
+    public GrpcServiceSet(MemberContext member, ActiveStore store, WatchHub hub, ServiceContext context) {
+        ComponentOptions componentOptions = context.componentOptions();
+        WorkerPools pools = context.pools();
+        ServerOptions options = componentOptions.options();
+        int maxRequestBytes = options.service().limits().maxRequestBytes();
+        QuotaEnforcer quota = new QuotaEnforcer(
+                member,
+                options.storage().quotaBytes().orElse(0),
+                componentOptions.memory().keyBytes());
+        Future<?> unused = pools.timer().scheduleWithFixedDelay(quota::checkMemory, 1, 1, TimeUnit.SECONDS);
+        ResponseMemoryBudget responseMemory = new ResponseMemoryBudget(context.callMemory());
+        this.kv = new KvOperations(
+                member,
+                quota,
+                new KvOperations.KvLimits(options.service().limits().maxTxnOps(), responseMemory),
+                pools.readers());
+        RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
+        LeaseProposer leaseProposer = new LeaseProposer(member);
+        LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), leaseProposer);
+        this.snapshots = new SnapshotStreamer(() -> Backup.of(store.backend()), member.listener()::snapshotSent);
+        MaintenanceOperations maintenance = new MaintenanceOperations(
+                member,
+                quota,
+                new BackendMaintenance(store),
+                new LeaderTransfer(member, componentOptions.requestTimeout()),
+                pools.readers().of(Tenant.SERVER));
+        LeaderForwarder leaderForwarder =
+                new LeaderForwarder(member, context.leaderClient(), componentOptions.requestTimeout());
+        LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
+        this.leaseOperations = leases;
+        this.leases = new LeaseService(leases);
+        this.quotaBytes = quota.quotaBytes();
+        this.hub = hub;
+        this.cluster = new ClusterOperations(
+                member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
+        DowngradeOperations downgrades = new DowngradeOperations(member);
+        long clusterId = member.applied().headerFactory().clusterId();
+        this.peerApi = new PeerApiRouter(
+                new PromotionRequestHandler(clusterId, cluster),
+                new LeaseRequestHandler(leases),
+                new HashKvRequestHandler(clusterId, maintenance),
+                new DowngradeRequestHandler(clusterId, downgrades));
+        Supplier<LocalKvClient> localClient =
+                () -> new InProcessKvClient(kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount());
+        this.definitions = List.of(
+                new KvService(kv, ranges).definition(),
+                new WatchService(hub, () -> responseOrigin(member)).definition(),
+                this.leases.bindService(),
+                new ClusterService(cluster).bindService(),
+                new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
+                new AuthService(new AuthOperations(member), context.authenticator()).bindService(),
+                new LockService(localClient).bindService(),
+                new ElectionService(localClient).bindService(),
+                new HealthStatusManager().getHealthService().bindService(),
+                ProtoReflectionServiceV1.newInstance().bindService());
+    }
+
+    private static ResponseOrigin responseOrigin(MemberContext member) {
+        return new ResponseOrigin(
+                member.applied().headerFactory().clusterId(),
+                member.memberId(),
+                member.status().term());
+    }
+
+    private static ReconfigurationMode strictness(ServerOptions options) {
+        return options.bootstrap().strictReconfigCheck() ? ReconfigurationMode.STRICT : ReconfigurationMode.RELAXED;
+    }
+
+    /** Handles the requests of other members, except Raft's. */
+    public RequestHandler peerApi() {
+        return peerApi;
+    }
+
+    /**
+     * Reserves memory for a response of the JSON gateway, which holds it both as a message and as text; Base64 takes a
+     * third more.
+     *
+     * @param bytes the size of the message
+     * @return releases the memory
+     */
+    public Runnable reserveJsonMemory(Tenant tenant, long bytes) {
+        MemoryReservation reservation = kv.responseMemory().reserve(tenant);
+        try {
+            reservation.acquire(JSON_MEMORY_FACTOR * bytes);
+        } catch (RequestRejectedException exhausted) {
+            throw exhausted.error().toException();
+        }
+        reservation.responseBuilt();
+        return reservation::responseSent;
+    }
+
+    public KvOperations kv() {
+        return kv;
+    }
+
+    public LeaseOperations leases() {
+        return leaseOperations;
+    }
+
+    public long quotaBytes() {
+        return quotaBytes;
+    }
+
+    public ClusterOperations cluster() {
+        return cluster;
+    }
+
+    public List<ServerServiceDefinition> definitions() {
+        return definitions;
+    }
+
+    /** Ends the streams that would not end by themselves. New streams end at once, or do no harm. */
+    public void endStreams() {
+        hub.endAll(EtcdError.STOPPED);
+        leases.stop();
+    }
+
+    @Override
+    public void close() {
+        snapshots.close();
+    }
+}

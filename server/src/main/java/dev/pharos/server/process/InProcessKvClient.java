@@ -1,0 +1,176 @@
+package dev.pharos.server.process;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Authorizer;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.validation.TxnValidator;
+import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.kvstore.watch.WatchStreamHandle;
+import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
+import dev.pharos.kvstore.watch.protocol.WatchMessage;
+import dev.pharos.kvstore.watch.protocol.WatchSink;
+import dev.pharos.kvstore.watch.protocol.WatchSpec;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.server.api.locks.LocalKvClient;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.value.KeyRange;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * Calls this member's operations directly, for the lock and election services in the same process. Reads and events are
+ * authorized when their result is there, writes when they are applied. Thread-safe.
+ */
+public final class InProcessKvClient implements LocalKvClient {
+    private final KvOperations kv;
+    private final LeaseOperations leases;
+    private final WatchHub hub;
+    private final Caller caller;
+    private final Account memory;
+
+    /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
+    public InProcessKvClient(
+            KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials, Account memory) {
+        this.memory = memory;
+        this.caller = fixUser(credentials, kv.member().auth());
+        this.kv = kv.onBehalfOf(caller, memory.tenant());
+        this.leases = leases;
+        this.hub = hub;
+    }
+
+    private static Caller fixUser(Caller credentials, AuthState state) {
+        try {
+            String user = credentials.identify(state).user();
+            return user.isEmpty() ? credentials : Caller.named(user);
+        } catch (RequestRejectedException expired) {
+            // The first operation reports it.
+            return credentials;
+        }
+    }
+
+    private Authorizer authorizer() {
+        return kv.member().authorizer(caller);
+    }
+
+    @Override
+    public CompletionStage<TxnResponse> txn(TxnRequest request) {
+        return runAsync(() -> kv.txn(request)).thenApply(response -> {
+            if (TxnValidator.isReadOnly(request)) {
+                authorizer().checkTxn(request);
+            }
+            return response;
+        });
+    }
+
+    @Override
+    public CompletionStage<RangeResponse> range(RangeRequest request) {
+        return runAsync(() -> kv.range(request)).thenApply(response -> {
+            authorizer().checkRange(request);
+            return response;
+        });
+    }
+
+    @Override
+    public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+        return runAsync(() -> kv.deleteRange(request));
+    }
+
+    @Override
+    public CompletionStage<LeaseGrantResponse> grantLease(long ttlSeconds) {
+        return runAsync(() ->
+                leases.grant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()));
+    }
+
+    /** Runs an operation. An error that it throws reaches the caller like one that it completes with. */
+    private static <T> CompletionStage<T> runAsync(Supplier<CompletionStage<T>> operation) {
+        try {
+            return operation.get();
+        } catch (RuntimeException failure) {
+            return java.util.concurrent.CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    @Override
+    public OpenWatch watch(KeyRange range, long startRevision, Watcher watcher) {
+        WatchEventForwarder forwarder =
+                new WatchEventForwarder(watcher, () -> authorizer().require(Access.READ, range));
+        WatchStreamHandle stream =
+                hub.openStream(forwarder, new WatchStreamOptions(LeaderRequirement.NOT_NEEDED, memory));
+        stream.create(new WatchSpec(0, range, startRevision, Set.of()));
+        return () -> {
+            forwarder.canceled.set(true);
+            stream.close();
+        };
+    }
+
+    /** Forwards the events of one watch to its watcher until either side ends it. */
+    private static final class WatchEventForwarder implements WatchSink {
+        private static final ResponseOrigin NO_ORIGIN = new ResponseOrigin(0, 0, 0);
+
+        private final Watcher watcher;
+        private final Runnable authorize;
+        private final AtomicBoolean canceled = new AtomicBoolean();
+
+        WatchEventForwarder(Watcher watcher, Runnable authorize) {
+            this.authorize = authorize;
+            this.watcher = watcher;
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void send(WatchMessage message) {
+            try {
+                authorize.run();
+            } catch (RequestRejectedException refusal) {
+                onEnd(refusal.error());
+                return;
+            }
+            if (message.isCanceled()) {
+                end(message.compactRevision(), message.cancelReason());
+            } else if (!message.events().elements().isEmpty() && !canceled.get()) {
+                watcher.onEvents(response(message).getEventsList());
+            }
+        }
+
+        private static WatchResponse response(WatchMessage message) {
+            try {
+                return WatchResponse.parseFrom(message.toByteArray(NO_ORIGIN));
+            } catch (InvalidProtocolBufferException impossible) {
+                throw new IllegalStateException(impossible);
+            }
+        }
+
+        @Override
+        public void onEnd(EtcdError error) {
+            end(0, error.message());
+        }
+
+        private void end(long compactRevision, String reason) {
+            if (canceled.compareAndSet(false, true)) {
+                watcher.onCanceled(compactRevision, reason);
+            }
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package dev.pharos.server.security;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import dev.pharos.kvstore.auth.AuthInfo;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.internal.tls.ReloadingFiles;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * JSON web tokens (JWT) with etcd's claims: {@code username}, {@code revision} and {@code exp}. The options alone
+ * decide on the algorithm and the keys; nothing in a token is parsed before its signature is verified.
+ */
+final class JwtTokenProvider implements TokenProvider {
+    private static final int MAX_CACHED_TOKENS = 10_000;
+
+    private record Claims(AuthInfo owner, long expirySeconds) {}
+
+    /** The keys with the tokens that they have signed and verified. New keys start with empty caches. */
+    private record KeyRing(JwtKeys keys, Cache<Claims, String> signed, Cache<String, Claims> verified) {}
+
+    private final ReloadingFiles<KeyRing> ring;
+    private final Duration ttl;
+    private final Clock clock;
+
+    /** Its queue is bounded by the number of open calls. */
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("jwt", true));
+
+    /** @throws IllegalArgumentException if a setting or a key can't be used */
+    JwtTokenProvider(Map<String, String> settings, Clock clock, ServerLog log) {
+        Optional<Path> privateFile =
+                Optional.ofNullable(settings.get("priv-key")).map(Path::of);
+        Optional<Path> publicFile = Optional.ofNullable(settings.get("pub-key")).map(Path::of);
+        String algorithm = settings.getOrDefault("sign-method", "");
+        this.ttl = GoDuration.parse(settings.getOrDefault("ttl", "5m"));
+        this.clock = clock;
+        this.ring = new ReloadingFiles<>(
+                Stream.concat(privateFile.stream(), publicFile.stream()).toList(),
+                () -> new KeyRing(JwtKeys.load(algorithm, privateFile, publicFile), newCache(), newCache()),
+                reason -> log.warn("changed JWT keys can't be used; the previous ones stay in use")
+                        .with("error", reason)
+                        .write());
+        Future<?> unused = thread.scheduleWithFixedDelay(ring::refresh, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private static <K, V> Cache<K, V> newCache() {
+        return Caffeine.newBuilder()
+                .maximumSize(MAX_CACHED_TOKENS)
+                .executor(Runnable::run)
+                .build();
+    }
+
+    /** The logins of a user within one second have the same claims, and share one signature. */
+    @Override
+    public CompletionStage<String> issue(String user, AuthState state) {
+        Claims claims = new Claims(
+                new AuthInfo(user, state.revision()), clock.instant().plus(ttl).getEpochSecond());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    KeyRing current = ring.refresh();
+                    return current.signed().get(claims, same -> sign(claims, current.keys()));
+                },
+                thread);
+    }
+
+    private static String sign(Claims claims, JwtKeys keys) {
+        JsonObject payload = new JsonObject();
+        payload.addProperty("exp", claims.expirySeconds());
+        payload.addProperty("revision", claims.owner().revision());
+        payload.addProperty("username", claims.owner().user());
+        String header = "{\"alg\":\"" + keys.algorithm() + "\",\"typ\":\"JWT\"}";
+        String content =
+                encode(header.getBytes(UTF_8)) + "." + encode(payload.toString().getBytes(UTF_8));
+        return content + "." + encode(keys.sign(content.getBytes(US_ASCII)));
+    }
+
+    private static String encode(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    @Override
+    public Optional<AuthInfo> verify(String token, AuthState state) {
+        KeyRing current = ring.latest();
+        Optional<Claims> claims = Optional.ofNullable(current.verified().getIfPresent(token));
+        if (claims.isEmpty()) {
+            claims = parse(token, current.keys());
+            claims.ifPresent(valid -> current.verified().put(token, valid));
+        }
+        return claims.filter(valid -> clock.instant().getEpochSecond() < valid.expirySeconds())
+                .map(Claims::owner);
+    }
+
+    private Optional<Claims> parse(String token, JwtKeys keys) {
+        String[] parts = token.split("\\.", -1);
+        try {
+            if (parts.length != 3
+                    || !keys.verifies(
+                            (parts[0] + "." + parts[1]).getBytes(US_ASCII),
+                            Base64.getUrlDecoder().decode(parts[2]))) {
+                return Optional.empty();
+            }
+            JsonObject payload = decode(parts[1]);
+            boolean isEarly = payload.has("nbf")
+                    && field(payload, "nbf").getAsLong() > clock.instant().getEpochSecond();
+            if (isEarly || !field(decode(parts[0]), "alg").getAsString().equals(keys.algorithm())) {
+                return Optional.empty();
+            }
+            AuthInfo owner = new AuthInfo(
+                    field(payload, "username").getAsString(),
+                    field(payload, "revision").getAsLong());
+            return Optional.of(new Claims(owner, field(payload, "exp").getAsLong()));
+        } catch (IllegalArgumentException | IllegalStateException | JsonParseException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static JsonObject decode(String part) {
+        return JsonParser.parseString(new String(Base64.getUrlDecoder().decode(part), UTF_8))
+                .getAsJsonObject();
+    }
+
+    private static JsonPrimitive field(JsonObject object, String name) {
+        if (object.get(name) instanceof JsonPrimitive value) {
+            return value;
+        }
+        throw new JsonParseException(name + " is missing");
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.pharos.server.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.auth.PasswordHashes;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Checks and hashes passwords on a few threads of its own. Thread-safe.
+ *
+ * <p>When thousands of clients log in at once, bcrypt runs once per password: equal attempts share one check, and a
+ * right password is remembered for some minutes. What is remembered is an HMAC with a random key of this process.
+ * Guesses are throttled before that cache, which would otherwise answer them at full speed.
+ */
+final class PasswordVerifier implements AutoCloseable {
+    private static final int MAX_WAITING = 256;
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final Duration REMEMBERED_FOR = Duration.ofMinutes(10);
+
+    /**
+     * One attempt to log in.
+     *
+     * @param hash the user's password hash; empty if there is no such user
+     */
+    record Attempt(String address, String user, ByteString password, ByteString hash) {}
+
+    private final int cost;
+    private final ExecutorService threads;
+
+    /** Apart from the logins, so that guesses can't keep an administrator from changing a password. */
+    private final ExecutorService newPasswordThread = startThreads(1);
+
+    private final HashFunction hmac;
+    private final LoginThrottle perUser = new LoginThrottle(10, Duration.ofSeconds(1), System::nanoTime);
+    private final LoginThrottle perAddress = new LoginThrottle(100, Duration.ofMillis(200), System::nanoTime);
+    private final Map<String, CompletableFuture<Boolean>> attempts = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
+    private final Cache<String, Boolean> verified = Caffeine.newBuilder()
+            .maximumSize(MAX_REMEMBERED)
+            .expireAfterWrite(REMEMBERED_FOR)
+            .executor(Runnable::run)
+            .build();
+
+    PasswordVerifier(int cost, ExecutorService threads) {
+        this.cost = cost;
+        this.threads = threads;
+        byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        this.hmac = Hashing.hmacSha256(key);
+    }
+
+    /** Starts a verifier that uses half of the processors at most. */
+    static PasswordVerifier start(int cost) {
+        return new PasswordVerifier(
+                cost, startThreads(Math.max(1, Runtime.getRuntime().availableProcessors() / 2)));
+    }
+
+    private static ExecutorService startThreads(int count) {
+        return new ThreadPoolExecutor(
+                count,
+                count,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                new DefaultThreadFactory("password-hash", true));
+    }
+
+    CompletionStage<ByteString> hash(ByteString password) {
+        return CompletableFuture.supplyAsync(() -> PasswordHashes.hash(password, cost), newPasswordThread);
+    }
+
+    /** Returns whether the password is right. Fails if the source has guessed too often, or too many checks wait. */
+    CompletionStage<Boolean> verify(Attempt attempt) {
+        HashCode user = hmac.hashString(attempt.user(), UTF_8);
+        String secret = hmac.newHasher()
+                .putBytes(user.asBytes())
+                .putInt(attempt.hash().size())
+                .putBytes(attempt.hash().toByteArray())
+                .putBytes(attempt.password().toByteArray())
+                .hash()
+                .toString();
+        return shared(
+                attempts,
+                attempt.address() + secret,
+                () -> throttled(
+                        perUser,
+                        attempt.address() + user,
+                        () -> throttled(perAddress, attempt.address(), () -> check(attempt, secret))));
+    }
+
+    private static CompletionStage<Boolean> throttled(
+            LoginThrottle throttle, String source, Supplier<CompletionStage<Boolean>> check) {
+        long delay = throttle.charge(source);
+        Executor turn = delay == 0
+                ? Runnable::run
+                : CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run);
+        return CompletableFuture.supplyAsync(check, turn)
+                .thenCompose(result -> result)
+                .whenComplete((isRight, notChecked) -> {
+                    if (notChecked != null || isRight) {
+                        throttle.refund(source);
+                    }
+                });
+    }
+
+    private CompletionStage<Boolean> check(Attempt attempt, String secret) {
+        return shared(
+                checks,
+                secret,
+                () -> verified.getIfPresent(secret) != null
+                        ? CompletableFuture.completedFuture(true)
+                        : CompletableFuture.supplyAsync(() -> compare(attempt, secret), threads));
+    }
+
+    private boolean compare(Attempt attempt, String secret) {
+        if (attempt.hash().isEmpty()) {
+            // Takes as long as a wrong password, so that the time doesn't reveal which users exist.
+            PasswordHashes.hash(attempt.password(), cost);
+            return false;
+        }
+        boolean isRight = PasswordHashes.matches(attempt.password(), attempt.hash());
+        if (isRight) {
+            verified.put(secret, true);
+        }
+        return isRight;
+    }
+
+    /** Starts the work, unless the same is in progress already. */
+    private static CompletionStage<Boolean> shared(
+            Map<String, CompletableFuture<Boolean>> running, String key, Supplier<CompletionStage<Boolean>> work) {
+        CompletableFuture<Boolean> start = new CompletableFuture<>();
+        CompletableFuture<Boolean> result = running.computeIfAbsent(
+                key,
+                absent -> start.thenCompose(started -> work.get())
+                        .whenComplete((isRight, failure) -> running.remove(key)));
+        start.complete(true);
+        return result;
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        newPasswordThread.shutdownNow();
+    }
+}

@@ -1,0 +1,91 @@
+package dev.pharos.server.security;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.auth.AuthInfo;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
+import dev.pharos.wire.proto.etcdserverpb.InternalAuthenticateRequest;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * etcd's simple tokens: random letters and the index of the log entry that announces them to all members. Each member
+ * keeps them in memory until they have been unused for their TTL.
+ */
+final class SimpleTokenProvider implements TokenProvider {
+    private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    private static final int RANDOM_LETTERS = 16;
+
+    /** A sixteenth of the heap. Clients whose token is evicted log in again. */
+    private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 16 / 256;
+
+    /** A token ends with the password that it was issued for, also if a snapshot brings the change. */
+    private record Owner(String user, ByteString passwordHash) {}
+
+    private final MemberContext member;
+    private final SecureRandom random = new SecureRandom();
+
+    private final Cache<String, Owner> owners;
+
+    SimpleTokenProvider(MemberContext member, Duration ttl) {
+        this.member = member;
+        this.owners = Caffeine.newBuilder()
+                .expireAfterAccess(ttl)
+                .maximumSize(MAX_TOKENS)
+                .executor(Runnable::run)
+                .build();
+    }
+
+    @Override
+    public CompletionStage<String> issue(String user, AuthState state) {
+        StringBuilder letters = new StringBuilder();
+        random.ints(RANDOM_LETTERS, 0, LETTERS.length()).forEach(at -> letters.append(LETTERS.charAt(at)));
+        var login = InternalAuthenticateRequest.newBuilder().setName(user).setSimpleToken(letters.toString());
+        return member.propose(
+                        Caller.ANONYMOUS,
+                        InternalRaftRequest.newBuilder().setAuthenticate(login),
+                        AuthenticateResponse.class)
+                .thenApply(response -> hasMembersOf34() ? response.getToken() : withPreviousIndex(response.getToken()));
+    }
+
+    private boolean hasMembersOf34() {
+        return member.applied().cluster().state().version().startsWith("3.4.");
+    }
+
+    /** In etcd 3.4 a token ends with the index of its entry, in 3.6 with the one before. Both forms are accepted. */
+    private static String withPreviousIndex(String token) {
+        int index = token.lastIndexOf('.') + 1;
+        return token.substring(0, index) + (Long.parseLong(token.substring(index)) - 1);
+    }
+
+    @Override
+    public void onApplied(InternalRaftRequest request, AppliedResult result) {
+        // A member of etcd that issues JWTs logs its logins without letters, and anyone could guess the index.
+        if (request.hasAuthenticate()
+                && !request.getAuthenticate().getSimpleToken().isEmpty()) {
+            String user = request.getAuthenticate().getName().intern();
+            String token = result.response(AuthenticateResponse.class).getToken();
+            Owner owner = new Owner(user, member.auth().user(user).getPassword());
+            owners.put(token, owner);
+            owners.put(withPreviousIndex(token), owner);
+        } else if (request.hasAuthDisable()) {
+            owners.invalidateAll();
+        }
+    }
+
+    @Override
+    public Optional<AuthInfo> verify(String token, AuthState state) {
+        Owner owner = owners.getIfPresent(token);
+        return owner != null && state.hasPassword(owner.user(), owner.passwordHash())
+                ? Optional.of(new AuthInfo(owner.user(), state.revision()))
+                : Optional.empty();
+    }
+}

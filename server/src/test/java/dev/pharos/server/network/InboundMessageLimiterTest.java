@@ -1,0 +1,291 @@
+package dev.pharos.server.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.server.chaos.WireBytes;
+import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PoolArenaMetric;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocatorMetric;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Sends messages in pieces that no client library would produce. */
+@Timeout(60)
+final class InboundMessageLimiterTest {
+    private static final int BUDGET_BYTES = 3 << 20;
+    private static final int RST_STREAM = 3;
+
+    /** Fewer than the flood protection allows. */
+    private static final int EMPTY_FRAMES = 900;
+
+    private final EventLoops loops = EventLoops.start(2, "gate-test");
+    private final ReceiveBudget budget = new ReceiveBudget(BUDGET_BYTES);
+    private final FakeServer services = new FakeServer();
+    private final ListenerGroup listener = ListenerGroup.start(
+            ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", 0)), FakeServer.MAX_MESSAGE_BYTES)
+                    .withBudget(budget),
+            ListenerProtocols.grpcOnly(
+                    new GrpcServerConfig(services.grpc().services(), List.of(new AllocatorRecorder()))),
+            loops);
+
+    private final Map<RawConnection, DefaultHttp2HeadersDecoder> decoders = new HashMap<>();
+
+    /** The allocator of the connection that made the last call. */
+    private volatile ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
+
+    private final class AllocatorRecorder implements ServerInterceptor {
+        @Override
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            allocator = Http2Call.current().ctx().alloc();
+            return next.startCall(call, headers);
+        }
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        listener.stop(Duration.ZERO);
+        loops.close();
+    }
+
+    private RawConnection call(String method) throws IOException {
+        return new RawConnection(listener.port())
+                .send(new WireBytes().http2().call(1, method).bytes());
+    }
+
+    private static RawConnection data(RawConnection connection, int flags, byte[] bytes) throws IOException {
+        return connection.send(
+                new WireBytes().frame(WireBytes.DATA, flags, 1, bytes).bytes());
+    }
+
+    private static byte[] prefix(long length) {
+        return new WireBytes().say(0).number(length, 4).bytes();
+    }
+
+    /** The response headers and trailers, up to the end of the stream. */
+    private String readHeaders(RawConnection connection) throws Exception {
+        DefaultHttp2HeadersDecoder decoder =
+                decoders.computeIfAbsent(connection, absent -> new DefaultHttp2HeadersDecoder());
+        StringBuilder headers = new StringBuilder();
+        while (true) {
+            byte[] head = connection.input().readNBytes(9);
+            assertThat(head).as("the connection ended; before: " + headers).hasSize(9);
+            int length = (head[0] & 0xff) << 16 | (head[1] & 0xff) << 8 | (head[2] & 0xff);
+            byte[] content = connection.input().readNBytes(length);
+            if (head[3] == WireBytes.HEADERS) {
+                headers.append(decoder.decodeHeaders(1, Unpooled.wrappedBuffer(content)));
+            }
+            if (head[3] == RST_STREAM || (head[3] == WireBytes.HEADERS && (head[4] & WireBytes.END_STREAM) != 0)) {
+                return headers.toString();
+            }
+        }
+    }
+
+    @Test
+    void a_message_that_announces_too_large_a_length_is_refused_immediately() throws Exception {
+        for (long length : new long[] {FakeServer.MAX_MESSAGE_BYTES + 1, 17_000_000, 0xffff_ffffL}) {
+            try (RawConnection client = call("/etcdserverpb.KV/Put")) {
+                data(client, 0, prefix(length));
+                assertThat(readHeaders(client))
+                        .contains("grpc: received message larger than max (" + length + " vs. 2097152)");
+            }
+        }
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
+    void a_message_in_a_stream_with_too_large_a_length_is_refused() throws Exception {
+        try (RawConnection client = call("/etcdserverpb.Watch/Watch")) {
+            byte[] create = {0, 0, 0, 0, 2, 0x0a, 0};
+            data(client, 0, create);
+            data(client, 0, new WireBytes().say(create).say(prefix(3_000_000)).bytes());
+            assertThat(readHeaders(client)).contains("larger than max (3000000 vs. 2097152)");
+        }
+    }
+
+    @Test
+    void refusing_a_call_that_has_ended_leaves_the_connection_open() throws Exception {
+        try (RawConnection client = call("/etcdserverpb.KV/Unknown")) {
+            assertThat(readHeaders(client)).contains("grpc-status: 12");
+
+            data(client, 0, prefix(17_000_000));
+            assertThat(readHeaders(client)).as("only a reset").isEmpty();
+
+            client.send(new WireBytes().call(3, "/etcdserverpb.KV/Unknown").bytes());
+            assertThat(readHeaders(client)).contains("grpc-status: 12");
+        }
+    }
+
+    @Test
+    void messages_may_be_split_anywhere() throws Exception {
+        PutRequest last = PutRequest.getDefaultInstance();
+        for (int[] lengthAndSize : new int[][] {{900, 1}, {900, 3}, {40_000, 4_000}, {40_000, 16_384}}) {
+            last = cutPut(lengthAndSize[0]);
+            try (RawConnection client = call("/etcdserverpb.KV/Put")) {
+                client.send(inFrames(last, lengthAndSize[1]));
+                assertThat(readHeaders(client))
+                        .as("in pieces of " + lengthAndSize[1])
+                        .contains("grpc-status: 0");
+            }
+        }
+        ManagedChannel wellBehaved = FakeServer.dial(listener.port());
+        RangeRequest range =
+                RangeRequest.newBuilder().setKey(FakeServer.bytes("cut")).build();
+        assertThat(FakeServer.kv(wellBehaved).range(range).getKvs(0).getValue()).isEqualTo(last.getValue());
+        assertThat(FakeServer.kv(wellBehaved).range(range).getKvs(0).getVersion())
+                .isEqualTo(4);
+        wellBehaved.shutdownNow();
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    private static PutRequest cutPut(int length) {
+        return PutRequest.newBuilder()
+                .setKey(FakeServer.bytes("cut"))
+                .setValue(FakeServer.bytes("v".repeat(length)))
+                .build();
+    }
+
+    private static byte[] inFrames(PutRequest put, int size) {
+        byte[] message = new WireBytes()
+                .say(prefix(put.getSerializedSize()))
+                .say(put.toByteArray())
+                .bytes();
+        WireBytes frames = new WireBytes();
+        for (int at = 0; at < message.length; at += size) {
+            int end = Math.min(message.length, at + size);
+            frames.frame(
+                    WireBytes.DATA,
+                    end == message.length ? WireBytes.END_STREAM : 0,
+                    1,
+                    Arrays.copyOfRange(message, at, end));
+        }
+        return frames.bytes();
+    }
+
+    /** A client that sends thousands of tiny frames costs more processor time than hundreds of normal ones. */
+    @Test
+    void a_message_in_thousands_of_tiny_frames_closes_the_connection() throws Exception {
+        try (RawConnection client = call("/etcdserverpb.KV/Put")) {
+            client.send(inFrames(cutPut(4_000), 3));
+            assertThat(client.readToEnd()).contains("tiny frames");
+        }
+    }
+
+    @Test
+    void the_largest_incomplete_message_is_refused_when_the_budget_is_exceeded() throws Exception {
+        ManagedChannel wellBehaved = FakeServer.dial(listener.port());
+        try (RawConnection large = sendIncomplete(1_900_000);
+                RawConnection middling = sendIncomplete(1_000_000);
+                RawConnection last = sendIncomplete(500_000)) {
+            assertThat(readHeaders(large)).contains("grpc-status: 2", "etcdserver: too many requests");
+            assertThat(budget.heldBytes()).isLessThan(BUDGET_BYTES);
+            PutRequest small =
+                    PutRequest.newBuilder().setKey(FakeServer.bytes("k")).build();
+            assertThat(FakeServer.kv(wellBehaved).put(small).hasHeader()).isTrue();
+            for (RawConnection client : List.of(middling, last)) {
+                data(client, WireBytes.END_STREAM, new byte[0]);
+                assertThat(readHeaders(client)).contains("grpc-status: 13");
+            }
+        } finally {
+            wellBehaved.shutdownNow();
+        }
+    }
+
+    @Test
+    void a_complete_request_counts_until_the_client_ends_the_stream() throws Exception {
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(FakeServer.bytes("k"))
+                .setValue(FakeServer.bytes("v".repeat(1_900_000)))
+                .build();
+        byte[] message = put.toByteArray();
+        try (RawConnection client = call("/etcdserverpb.KV/Put")) {
+            data(client, 0, prefix(message.length));
+            sendInFrames(client, message);
+            awaitHeld(message.length);
+            data(client, WireBytes.END_STREAM, new byte[0]);
+            assertThat(readHeaders(client)).contains("grpc-status: 0");
+            awaitHeld(0);
+        }
+    }
+
+    private static void sendInFrames(RawConnection client, byte[] message) throws IOException {
+        for (int at = 0; at < message.length; at += 16_000) {
+            data(client, 0, Arrays.copyOfRange(message, at, Math.min(message.length, at + 16_000)));
+        }
+    }
+
+    private void awaitHeld(long min) {
+        while (min == 0 ? budget.heldBytes() > 0 : budget.heldBytes() < min) {
+            Thread.onSpinWait();
+        }
+    }
+
+    @Test
+    void empty_frames_inside_a_message_use_no_memory() throws Exception {
+        PutRequest request = PutRequest.newBuilder()
+                .setKey(FakeServer.bytes("k"))
+                .setValue(FakeServer.bytes("v".repeat(40_000)))
+                .build();
+        byte[] put = request.toByteArray();
+        byte[] begin = Arrays.copyOf(put, 16_384);
+        byte[] more = Arrays.copyOfRange(put, 16_384, 32_768);
+        byte[] end = Arrays.copyOfRange(put, 32_768, put.length);
+        try (RawConnection client = call("/etcdserverpb.KV/Put")) {
+            data(data(data(client, 0, prefix(put.length)), 0, begin), 0, more);
+            readHeaders(data(client, WireBytes.END_STREAM, end));
+        }
+        long before = activeBuffers();
+        try (RawConnection client = call("/etcdserverpb.KV/Put")) {
+            data(data(client, 0, prefix(put.length)), 0, begin);
+            byte[] empty =
+                    new WireBytes().frame(WireBytes.DATA, 0, 1, new byte[0]).bytes();
+            for (int i = 0; i < EMPTY_FRAMES; i++) {
+                client.send(empty);
+            }
+            data(client, 0, more);
+            assertThat(readHeaders(data(client, WireBytes.END_STREAM, end))).contains("grpc-status: 0");
+        }
+        assertThat(activeBuffers() - before).isLessThan(EMPTY_FRAMES / 2);
+    }
+
+    private long activeBuffers() {
+        PooledByteBufAllocatorMetric metric = ((PooledByteBufAllocator) allocator).metric();
+        return Stream.concat(metric.directArenas().stream(), metric.heapArenas().stream())
+                .mapToLong(PoolArenaMetric::numActiveAllocations)
+                .sum();
+    }
+
+    /** Sends an incomplete message and waits until the server has received all of it. */
+    private RawConnection sendIncomplete(int bytes) throws IOException {
+        long before = budget.heldBytes();
+        RawConnection client = call("/etcdserverpb.KV/Put");
+        data(client, 0, prefix(FakeServer.MAX_MESSAGE_BYTES));
+        for (int sent = 0; sent < bytes; sent += 16_000) {
+            data(client, 0, new byte[16_000]);
+        }
+        while (budget.heldBytes() - before < bytes && budget.heldBytes() >= before) {
+            Thread.onSpinWait();
+        }
+        return client;
+    }
+}

@@ -1,0 +1,119 @@
+package dev.pharos.server.network.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.wire.internal.budget.Tenant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReceiveBudgetTest {
+    private static final int KIB = 1024;
+
+    private final Queue<Runnable> loop = new ArrayDeque<>();
+    private final List<Long> refusals = new ArrayList<>();
+    private final ReceiveBudget budget = new ReceiveBudget(100 * KIB, refusals::add);
+
+    /** Drops its data when it is refused, as every connection must. */
+    private final class Connection {
+        private final ReceiveAccount account;
+        private int refused;
+
+        Connection() {
+            this("client");
+        }
+
+        Connection(String user) {
+            account = budget.open(new Tenant(Tenant.Kind.USER, user), loop::add, this::drop);
+        }
+
+        Connection buffers(int bytes) {
+            account.setHeldBytes(bytes);
+            return this;
+        }
+
+        private void drop() {
+            refused++;
+            account.setHeldBytes(0);
+        }
+    }
+
+    private void runLoop() {
+        while (!loop.isEmpty()) {
+            loop.remove().run();
+        }
+    }
+
+    @Test
+    void small_messages_are_not_counted() {
+        new Connection().buffers(ReceiveBudget.UNCOUNTED_BYTES);
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
+    void complete_messages_are_no_longer_counted() {
+        Connection first = new Connection().buffers(10 * KIB);
+        Connection second = new Connection().buffers(20 * KIB);
+        assertThat(budget.heldBytes()).isEqualTo(30 * KIB);
+        first.buffers(0);
+        second.buffers(1);
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
+    void the_connection_that_buffers_the_most_is_refused() {
+        Connection large = new Connection().buffers(60 * KIB);
+        Connection middling = new Connection().buffers(30 * KIB);
+        Connection small = new Connection().buffers(11 * KIB);
+        assertThat(large.refused).isZero();
+        runLoop();
+        assertThat(List.of(large.refused, middling.refused, small.refused)).containsExactly(1, 0, 0);
+        assertThat(budget.heldBytes()).isEqualTo(41 * KIB);
+        assertThat(refusals).containsExactly(60L * KIB);
+    }
+
+    @Test
+    void the_tenant_that_buffers_the_most_is_refused_although_its_connections_are_small() {
+        List<Connection> greedy = Stream.generate(() -> new Connection("greedy").buffers(10 * KIB))
+                .limit(8)
+                .toList();
+        Connection modest = new Connection("modest").buffers(30 * KIB);
+        runLoop();
+        assertThat(modest.refused).isZero();
+        assertThat(greedy).anyMatch(connection -> connection.refused > 0);
+    }
+
+    @Test
+    void a_message_beyond_the_whole_budget_is_refused_immediately() {
+        Connection small = new Connection().buffers(10 * KIB);
+        Connection large = new Connection().buffers(95 * KIB);
+        assertThat(List.of(small.refused, large.refused)).containsExactly(0, 1);
+        runLoop();
+        assertThat(List.of(small.refused, large.refused)).containsExactly(0, 1);
+    }
+
+    @Test
+    void slow_event_loops_do_not_let_the_budget_grow() {
+        for (int i = 0; i < 100; i++) {
+            new Connection().buffers(20 * KIB);
+        }
+        assertThat(budget.heldBytes()).isLessThanOrEqualTo(150 * KIB);
+        runLoop();
+        assertThat(budget.heldBytes()).isLessThanOrEqualTo(100 * KIB);
+    }
+
+    @Test
+    void a_late_refusal_has_no_effect() {
+        Connection large = new Connection().buffers(90 * KIB);
+        new Connection().buffers(20 * KIB);
+        large.buffers(0);
+        runLoop();
+        assertThat(large.refused).isZero();
+        large.buffers(50 * KIB);
+        runLoop();
+        assertThat(large.refused).isZero();
+    }
+}

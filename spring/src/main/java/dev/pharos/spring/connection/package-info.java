@@ -1,9 +1,0 @@
-/**
- * The clients of an application, their properties, and the embedded server.
- *
- * <p>Threads: called while the application starts and stops.
- */
-@NullMarked
-package dev.pharos.spring.connection;
-
-import org.jspecify.annotations.NullMarked;

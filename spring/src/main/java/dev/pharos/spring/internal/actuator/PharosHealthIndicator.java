@@ -1,0 +1,57 @@
+package dev.pharos.spring.internal.actuator;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.EtcdError;
+import java.time.Duration;
+import java.util.Locale;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+
+/**
+ * Reports whether the cluster can answer a linearizable read. By default a failure is {@code UNKNOWN}, which doesn't
+ * change the health of the application: otherwise, an outage of the registry would take all services down. Thread-safe.
+ */
+public final class PharosHealthIndicator implements HealthIndicator {
+    private final Client client;
+    private final Properties properties;
+
+    /**
+     * The options of the health indicator.
+     *
+     * @param enabled Whether to report the health of the connection to Pharos.
+     * @param failureStatus Status while the cluster doesn't answer. Use DOWN if the application can't work without it.
+     * @param timeout How long the indicator waits for the cluster.
+     */
+    @ConfigurationProperties("management.health.pharos")
+    public record Properties(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("UNKNOWN") String failureStatus,
+            @DefaultValue("500ms") Duration timeout) {}
+
+    public PharosHealthIndicator(Client client, Properties properties) {
+        this.client = client;
+        this.properties = properties;
+    }
+
+    @Override
+    public Health health() {
+        Health.Builder health = Health.up()
+                .withDetail(
+                        "endpoints",
+                        client.endpoints().stream().map(String::valueOf).toList());
+        try {
+            client.kv().withTimeout(properties.timeout()).get("health");
+        } catch (CallFailedException failure) {
+            // As for "etcdctl endpoint health", a cluster that denies this one key works.
+            if (!failure.is(EtcdError.PERMISSION_DENIED)) {
+                health.status(new Status(properties.failureStatus().toUpperCase(Locale.ROOT)))
+                        .withDetail("error", String.valueOf(failure.getMessage()));
+            }
+        }
+        return health.build();
+    }
+}

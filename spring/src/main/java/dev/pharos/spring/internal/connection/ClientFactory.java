@@ -1,0 +1,105 @@
+package dev.pharos.spring.internal.connection;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.ClientBuilder;
+import dev.pharos.client.metrics.ClientMetrics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplicationRunListener;
+import org.springframework.boot.bootstrap.BootstrapRegistry;
+import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Creates the clients of one application, and starts its embedded server for the first of them. It lives in the
+ * bootstrap context, because imported configuration needs a client before there are beans. Thread-safe.
+ */
+public final class ClientFactory implements AutoCloseable {
+    private static final String SERVER_CLASS = "dev.pharos.server.embedded.LocalCluster";
+
+    private final List<Client> clients = new ArrayList<>();
+    private @Nullable EmbeddedServer server;
+
+    /**
+     * Creates a client, which connects on first use and is closed with this factory at the latest.
+     *
+     * @throws PharosStartupException if a property is invalid, or the embedded server can't start
+     */
+    public synchronized Client create(PharosProperties properties, ClientMetrics metrics) {
+        try {
+            ClientBuilder builder =
+                    Client.builder().callTimeout(properties.callTimeout()).metrics(metrics);
+            if (properties.embedded().enabled()) {
+                builder.endpoints(List.of(embeddedServer(properties.embedded()).url()));
+            } else {
+                builder.endpoints(properties.endpoints());
+                properties.tls().toOptions().ifPresent(builder::tls);
+                properties.auth().toCredentials().ifPresent(builder::credentials);
+            }
+            Optional.ofNullable(properties.namespace()).ifPresent(builder::namespace);
+            Client client = builder.build();
+            clients.add(client);
+            return client;
+        } catch (IllegalArgumentException invalid) {
+            throw new PharosStartupException(
+                    "The connection to Pharos is not set up correctly: " + invalid.getMessage(),
+                    "Correct pharos.endpoints, pharos.tls.* or pharos.auth.*.",
+                    invalid);
+        }
+    }
+
+    private EmbeddedServer embeddedServer(PharosProperties.Embedded properties) {
+        if (!ClassUtils.isPresent(SERVER_CLASS, ClientFactory.class.getClassLoader())) {
+            throw new PharosStartupException(
+                    "The embedded Pharos server is enabled, but it is not on the class path.",
+                    "Add the dependency dev.pharos:pharos-server: with scope test for @PharosTest, with scope"
+                            + " runtime for pharos.embedded.enabled=true.",
+                    null);
+        }
+        if (server == null) {
+            server = EmbeddedServer.start(properties);
+        }
+        return server;
+    }
+
+    /** Logs where the embedded server is. It may have started before the application's logging did. */
+    public synchronized void logEmbeddedServer() {
+        if (server != null) {
+            LogFactory.getLog(ClientFactory.class)
+                    .info("The embedded Pharos server listens at " + server.url() + ", with its console at "
+                            + server.url() + "/ui/");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        clients.forEach(Client::close);
+        clients.clear();
+        if (server != null) {
+            server.close();
+            server = null;
+        }
+    }
+
+    /** Registers the factory, and closes it if the start fails: the server's threads would keep the JVM alive. */
+    static final class RunListener implements SpringApplicationRunListener {
+        private final ClientFactory factory = new ClientFactory();
+
+        @Override
+        public void starting(ConfigurableBootstrapContext bootstrap) {
+            bootstrap.register(ClientFactory.class, BootstrapRegistry.InstanceSupplier.of(factory));
+        }
+
+        @Override
+        public void failed(@Nullable ConfigurableApplicationContext context, Throwable failure) {
+            // An active context closes the factory itself, after the beans that use it.
+            if (context == null || !context.isActive()) {
+                factory.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.pharos.spring.internal.connection;
+
+import dev.pharos.server.embedded.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.log.LogMessage;
+import org.springframework.util.FileSystemUtils;
+import org.springframework.util.StringUtils;
+
+/** A cluster of one member inside the application. Only this class needs the server on the class path. */
+final class EmbeddedServer implements AutoCloseable {
+    private static final Log LOG = LogFactory.getLog(EmbeddedServer.class);
+
+    private final LocalCluster cluster;
+    private final String url;
+    private final @Nullable Path temporaryFolder;
+
+    private EmbeddedServer(LocalCluster cluster, String url, @Nullable Path temporaryFolder) {
+        this.cluster = cluster;
+        this.url = url;
+        this.temporaryFolder = temporaryFolder;
+    }
+
+    /** Returns when the server serves. */
+    static EmbeddedServer start(PharosProperties.Embedded properties) {
+        Path temporary = null;
+        try {
+            Path folder;
+            if (StringUtils.hasText(properties.dataDir())) {
+                folder = Path.of(properties.dataDir());
+            } else {
+                temporary = Files.createTempDirectory("pharos-embedded");
+                folder = temporary;
+            }
+            String fixedUrl = "http://127.0.0.1:" + properties.port();
+            LocalCluster cluster = properties.port() == 0
+                    ? LocalCluster.start(folder)
+                    : LocalCluster.start(
+                            folder, "--listen-client-urls=" + fixedUrl, "--advertise-client-urls=" + fixedUrl);
+            String url = properties.port() == 0 ? cluster.clientUrl() : fixedUrl;
+            return new EmbeddedServer(cluster, url, temporary);
+        } catch (IOException | InterruptedException | RuntimeException failure) {
+            delete(temporary);
+            if (failure instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            throw new PharosStartupException(
+                    "The embedded Pharos server did not start: " + failure.getMessage(),
+                    "If a server already runs, set pharos.embedded.enabled=false to use that one. Otherwise, choose"
+                            + " another pharos.embedded.port or pharos.embedded.data-dir.",
+                    failure);
+        }
+    }
+
+    String url() {
+        return url;
+    }
+
+    @Override
+    public void close() {
+        try {
+            cluster.close();
+        } finally {
+            delete(temporaryFolder);
+        }
+    }
+
+    private static void delete(@Nullable Path folder) {
+        try {
+            FileSystemUtils.deleteRecursively(folder);
+        } catch (IOException failure) {
+            LOG.warn(LogMessage.format("Cannot delete %s: %s", folder, failure));
+        }
+    }
+}

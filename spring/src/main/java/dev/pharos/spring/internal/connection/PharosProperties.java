@@ -1,0 +1,103 @@
+package dev.pharos.spring.internal.connection;
+
+import dev.pharos.client.Credentials;
+import dev.pharos.client.TlsOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.StringUtils;
+
+/**
+ * How the application connects to Pharos.
+ *
+ * @param enabled Whether to use Pharos at all.
+ * @param endpoints Client URLs of the members, or of an agent.
+ * @param namespace Prefix that is added to all keys, to separate environments that share a cluster.
+ * @param callTimeout Timeout of one call, including failover to other members.
+ * @param sessionTtl How long a dead application keeps its locks and leaderships. Whole seconds.
+ */
+@ConfigurationProperties("pharos")
+public record PharosProperties(
+        @DefaultValue("true") boolean enabled,
+        @DefaultValue("http://localhost:2379") List<String> endpoints,
+        @Nullable String namespace,
+        @DefaultValue("5s") Duration callTimeout,
+        @DefaultValue("10s") Duration sessionTtl,
+        @DefaultValue Tls tls,
+        @DefaultValue Auth auth,
+        @DefaultValue Embedded embedded) {
+
+    /**
+     * The files for https endpoints, in PEM format.
+     *
+     * @param caCert Path of the CA certificates that sign the members' certificates. The JVM's by default.
+     * @param cert Path of the application's certificate.
+     * @param key Path of the private key of the application's certificate.
+     */
+    public record Tls(
+            @Nullable String caCert,
+            @Nullable String cert,
+            @Nullable String key) {
+        Optional<TlsOptions> toOptions() {
+            TlsOptions options = new TlsOptions(
+                    path(caCert), path(cert), path(key), TlsOptions.Verification.CHECKED, Optional.empty());
+            return Optional.of(options).filter(files -> !files.equals(TlsOptions.defaults()));
+        }
+
+        private static Optional<Path> path(@Nullable String name) {
+            return Optional.ofNullable(name).filter(StringUtils::hasText).map(Path::of);
+        }
+    }
+
+    /**
+     * The login at a cluster with users.
+     *
+     * @param username Name of the user.
+     * @param password Password of the user.
+     * @param passwordFile Path of a file with the password, which is read again at each login.
+     * @param tokenFile Path of a file with an auth token, instead of a user.
+     */
+    public record Auth(
+            @Nullable String username,
+            @Nullable String password,
+            @Nullable String passwordFile,
+            @Nullable String tokenFile) {
+        Optional<Credentials> toCredentials() {
+            if (StringUtils.hasText(tokenFile)) {
+                return Optional.of(new Credentials.TokenFile(Path.of(tokenFile)));
+            }
+            if (!StringUtils.hasText(username)) {
+                return Optional.empty();
+            }
+            if (StringUtils.hasText(passwordFile)) {
+                return Optional.of(new Credentials.PasswordFile(username, Path.of(passwordFile)));
+            }
+            if (password == null) {
+                throw new IllegalArgumentException(
+                        "the user " + username + " has neither pharos.auth.password nor pharos.auth.password-file");
+            }
+            return Optional.of(new Credentials.UserPassword(username, password));
+        }
+
+        @Override
+        public String toString() {
+            return "Auth[username=" + username + "]";
+        }
+    }
+
+    /**
+     * A server inside the application, for development and tests.
+     *
+     * @param enabled Whether to start the server, and to use it instead of the endpoints, TLS files and login.
+     * @param port Port of the server on the loopback interface, or 0 for any free one.
+     * @param dataDir Folder that keeps the data between runs. By default, the data is deleted at the end.
+     */
+    public record Embedded(
+            @DefaultValue("false") boolean enabled,
+            @DefaultValue("2379") int port,
+            @Nullable String dataDir) {}
+}

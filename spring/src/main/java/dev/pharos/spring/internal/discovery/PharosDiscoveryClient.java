@@ -1,0 +1,132 @@
+package dev.pharos.spring.internal.discovery;
+
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.model.DiscoveryException;
+import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.catalog.ServiceView;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * Spring Cloud's discovery client. The first lookup of a service starts a watch and waits for the registry. Later ones
+ * read from memory, also during an outage. It returns only instances that take calls. Thread-safe.
+ */
+public final class PharosDiscoveryClient
+        implements org.springframework.cloud.client.discovery.DiscoveryClient, AutoCloseable {
+    private final DiscoveryClient discovery;
+    private final LookupProperties properties;
+    private final ApplicationEventPublisher events;
+    private final AtomicLong heartbeats = new AtomicLong();
+    private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
+
+    /** Watches all services. Most applications never ask for their names. Set under this object's monitor. */
+    private volatile @Nullable ServiceCatalog catalog;
+
+    public PharosDiscoveryClient(
+            DiscoveryClient discovery, LookupProperties properties, ApplicationEventPublisher events) {
+        this.discovery = discovery;
+        this.properties = properties;
+        this.events = events;
+    }
+
+    @Override
+    public String description() {
+        return "Pharos";
+    }
+
+    @Override
+    public int getOrder() {
+        return properties.order();
+    }
+
+    /** Throws a {@link DiscoveryException} if the registry has never answered, and no instance is cached. */
+    @Override
+    public List<ServiceInstance> getInstances(String service) {
+        return Futures.await(instances(service));
+    }
+
+    CompletableFuture<List<ServiceInstance>> instances(String service) {
+        ServiceView view = views.computeIfAbsent(service, this::watch);
+        // Read first, so that an empty list is not from before the registry answered.
+        boolean isReady = view.isReady();
+        List<ServiceInstance> known = available(view);
+        if (isReady || !known.isEmpty()) {
+            return CompletableFuture.completedFuture(known);
+        }
+        return view.whenAvailable(properties.timeout())
+                .exceptionallyCompose(failure -> view.isReady()
+                        ? CompletableFuture.completedFuture(view.snapshot())
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(answered -> available(view));
+    }
+
+    private ServiceView watch(String service) {
+        ServiceView view = discovery.service(service);
+        // This watch may lag behind that of all services, and a gateway builds no route without an instance.
+        Subscription unused = view.addListener((before, after) -> publishHeartbeat());
+        return view;
+    }
+
+    private static List<ServiceInstance> available(ServiceView view) {
+        return view.snapshot().available().stream()
+                .<ServiceInstance>map(PharosServiceInstance::new)
+                .toList();
+    }
+
+    private void publishHeartbeat() {
+        if (catalog != null) {
+            events.publishEvent(new HeartbeatEvent(this, heartbeats.incrementAndGet()));
+        }
+    }
+
+    /**
+     * Returns the known names, which are none while the registry has never answered. From the first call on, each
+     * change of any service publishes a {@link HeartbeatEvent}, so that gateways update their routes.
+     */
+    @Override
+    public List<String> getServices() {
+        return Futures.await(services());
+    }
+
+    CompletableFuture<List<String>> services() {
+        ServiceCatalog all = catalog();
+        CompletableFuture<?> ready = all.ready();
+        return ready.thenApply(services -> true)
+                .completeOnTimeout(false, properties.timeout().toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((isReady, failure) -> ready.cancel(false))
+                .thenApply(isReady -> all.services().entrySet().stream()
+                        .filter(service -> !service.getValue().isEmpty())
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .toList());
+    }
+
+    private synchronized ServiceCatalog catalog() {
+        if (catalog == null) {
+            catalog = discovery.catalog();
+            Subscription unused = catalog.addListener(update -> publishHeartbeat());
+        }
+        return catalog;
+    }
+
+    /** Does nothing: lookups work during an outage. The health indicator {@code pharos} reports the connection. */
+    @Override
+    public void probe() {}
+
+    @Override
+    public synchronized void close() {
+        if (catalog != null) {
+            catalog.close();
+        }
+    }
+}

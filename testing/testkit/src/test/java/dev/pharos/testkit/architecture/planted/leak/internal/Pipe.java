@@ -1,0 +1,3 @@
+package dev.pharos.testkit.architecture.planted.leak.internal;
+
+public final class Pipe {}

@@ -1,0 +1,26 @@
+package dev.pharos.wire.internal;
+
+import io.grpc.Status;
+
+/** Maps gRPC codes to the HTTP status codes of the JSON gateway. */
+public final class GatewayHttpStatus {
+    private GatewayHttpStatus() {}
+
+    /** The HTTP status for a gRPC code. A cancelled call is 499; gateways up to 3.5 answer 408. */
+    public static int of(Status.Code code) {
+        return switch (code) {
+            case OK -> 200;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
+            case ALREADY_EXISTS, ABORTED -> 409;
+            case RESOURCE_EXHAUSTED -> 429;
+            case CANCELLED -> 499;
+            case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+            case UNIMPLEMENTED -> 501;
+            case UNAVAILABLE -> 503;
+            case DEADLINE_EXCEEDED -> 504;
+        };
+    }
+}

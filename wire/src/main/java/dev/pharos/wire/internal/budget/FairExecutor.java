@@ -1,0 +1,60 @@
+package dev.pharos.wire.internal.budget;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/** Lets tenants take turns on a few threads, so that a task doesn't wait behind the backlog of others. Thread-safe. */
+public final class FairExecutor {
+    private final Executor threads;
+    private final int maxWaiting;
+
+    /** The tenants with waiting tasks, in the order of their turns. Guarded by {@code this}. */
+    private final Map<Tenant, Queue<Runnable>> waiting = new LinkedHashMap<>();
+
+    /**
+     * Creates the executor.
+     *
+     * @param threads must take every task until they are shut down
+     * @param maxWaiting tasks of one tenant; further ones are rejected
+     */
+    public FairExecutor(Executor threads, int maxWaiting) {
+        this.threads = threads;
+        this.maxWaiting = maxWaiting;
+    }
+
+    /** Returns an executor that runs tasks on the threads that submit them. */
+    public static FairExecutor direct() {
+        return new FairExecutor(Runnable::run, Integer.MAX_VALUE);
+    }
+
+    /** Returns the executor for the tasks of one tenant. */
+    public Executor of(Tenant tenant) {
+        return task -> {
+            enqueue(tenant, task);
+            threads.execute(() -> takeNext().run());
+        };
+    }
+
+    private synchronized void enqueue(Tenant tenant, Runnable task) {
+        Queue<Runnable> own = waiting.computeIfAbsent(tenant, first -> new ArrayDeque<>());
+        if (own.size() >= maxWaiting) {
+            throw new RejectedExecutionException(tenant + " has " + maxWaiting + " waiting tasks");
+        }
+        own.add(task);
+    }
+
+    private synchronized Runnable takeNext() {
+        Map.Entry<Tenant, Queue<Runnable>> turn = waiting.entrySet().iterator().next();
+        Tenant tenant = turn.getKey();
+        Queue<Runnable> own = turn.getValue();
+        waiting.remove(tenant);
+        if (own.size() > 1) {
+            waiting.put(tenant, own);
+        }
+        return own.remove();
+    }
+}

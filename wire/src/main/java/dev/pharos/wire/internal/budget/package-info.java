@@ -1,0 +1,8 @@
+/**
+ * The shares that keep one client from harming the others: a {@link dev.pharos.wire.internal.budget.Tenant} is who pays, and a
+ * {@link dev.pharos.wire.internal.budget.FairBudget} is what it pays from.
+ */
+@NullMarked
+package dev.pharos.wire.internal.budget;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,18 @@
+/**
+ * DNS service discovery: {@link dev.pharos.wire.internal.dns.SrvResolver} looks up SRV records, and {@link
+ * dev.pharos.wire.internal.dns.SrvRecord} is one of them. Members use it to find each other, and clients to find members. The
+ * names are those of etcd:
+ *
+ * <pre>
+ *   _etcd-server-ssl[-NAME]._tcp.DOMAIN    peer addresses of the members, with TLS
+ *   _etcd-server[-NAME]._tcp.DOMAIN        peer addresses of the members, without TLS
+ *   _etcd-client-ssl[-NAME]._tcp.DOMAIN    client addresses of the members, with TLS
+ *   _etcd-client[-NAME]._tcp.DOMAIN        client addresses of the members, without TLS
+ * </pre>
+ *
+ * <p>{@link dev.pharos.wire.dns.HostHeader} protects loopback listeners against DNS rebinding.
+ */
+@NullMarked
+package dev.pharos.wire.internal.dns;
+
+import org.jspecify.annotations.NullMarked;
