@@ -1,28 +1,16 @@
 package dev.pharos.cli.etcdctl;
+import dev.pharos.cli.etcdctl.endpoint.AlarmCommands;
+import dev.pharos.cli.etcdctl.member.MemberCommands;
+import dev.pharos.cli.etcdctl.lease.LeaseCommands;
+import dev.pharos.cli.etcdctl.auth.AuthCommands;
+import dev.pharos.cli.etcdctl.auth.UserCommands;
+import dev.pharos.cli.etcdctl.auth.RoleCommands;
 
 import dev.pharos.cli.arguments.CommandFinder;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.etcdctl.auth.AuthCanICommand;
-import dev.pharos.cli.etcdctl.auth.AuthDisableCommand;
-import dev.pharos.cli.etcdctl.auth.AuthEnableCommand;
-import dev.pharos.cli.etcdctl.auth.AuthStatusCommand;
-import dev.pharos.cli.etcdctl.auth.RoleAddCommand;
-import dev.pharos.cli.etcdctl.auth.RoleDeleteCommand;
-import dev.pharos.cli.etcdctl.auth.RoleGetCommand;
-import dev.pharos.cli.etcdctl.auth.RoleGrantPermissionCommand;
-import dev.pharos.cli.etcdctl.auth.RoleListCommand;
-import dev.pharos.cli.etcdctl.auth.RoleRevokePermissionCommand;
-import dev.pharos.cli.etcdctl.auth.UserAddCommand;
-import dev.pharos.cli.etcdctl.auth.UserDeleteCommand;
-import dev.pharos.cli.etcdctl.auth.UserGetCommand;
-import dev.pharos.cli.etcdctl.auth.UserGrantRoleCommand;
-import dev.pharos.cli.etcdctl.auth.UserListCommand;
-import dev.pharos.cli.etcdctl.auth.UserPasswordCommand;
-import dev.pharos.cli.etcdctl.auth.UserRevokeRoleCommand;
 import dev.pharos.cli.etcdctl.check.CheckDatascaleCommand;
 import dev.pharos.cli.etcdctl.check.CheckPerfCommand;
-import dev.pharos.cli.etcdctl.endpoint.AlarmDisarmCommand;
-import dev.pharos.cli.etcdctl.endpoint.AlarmListCommand;
 import dev.pharos.cli.etcdctl.endpoint.DowngradeCommand;
 import dev.pharos.cli.etcdctl.endpoint.EndpointDefragCommand;
 import dev.pharos.cli.etcdctl.endpoint.EndpointHashKvCommand;
@@ -37,18 +25,8 @@ import dev.pharos.cli.etcdctl.key.DeleteCommand;
 import dev.pharos.cli.etcdctl.key.GetCommand;
 import dev.pharos.cli.etcdctl.key.PutCommand;
 import dev.pharos.cli.etcdctl.key.TxnCommand;
-import dev.pharos.cli.etcdctl.lease.LeaseGrantCommand;
-import dev.pharos.cli.etcdctl.lease.LeaseKeepAliveCommand;
-import dev.pharos.cli.etcdctl.lease.LeaseListCommand;
-import dev.pharos.cli.etcdctl.lease.LeaseRevokeCommand;
-import dev.pharos.cli.etcdctl.lease.LeaseTimeToLiveCommand;
 import dev.pharos.cli.etcdctl.lock.ElectCommand;
 import dev.pharos.cli.etcdctl.lock.LockCommand;
-import dev.pharos.cli.etcdctl.member.MemberAddCommand;
-import dev.pharos.cli.etcdctl.member.MemberListCommand;
-import dev.pharos.cli.etcdctl.member.MemberPromoteCommand;
-import dev.pharos.cli.etcdctl.member.MemberRemoveCommand;
-import dev.pharos.cli.etcdctl.member.MemberUpdateCommand;
 import dev.pharos.cli.etcdctl.mirror.MakeMirrorCommand;
 import dev.pharos.cli.etcdctl.watch.WatchCommand;
 import dev.pharos.cli.runtime.Command;
@@ -186,24 +164,24 @@ final class CommandRegistry {
 
     private static Command leaseOrMemberCommand(String path) {
         return switch (path) {
-            case "lease grant" -> new LeaseGrantCommand();
-            case "lease keep-alive" -> new LeaseKeepAliveCommand();
-            case "lease list" -> new LeaseListCommand();
-            case "lease revoke" -> new LeaseRevokeCommand();
-            case "lease timetolive" -> new LeaseTimeToLiveCommand();
-            case "member add" -> new MemberAddCommand();
-            case "member list" -> new MemberListCommand();
-            case "member promote" -> new MemberPromoteCommand();
-            case "member remove" -> new MemberRemoveCommand();
-            case "member update" -> new MemberUpdateCommand();
+            case "lease grant" -> LeaseCommands.grant();
+            case "lease keep-alive" -> LeaseCommands.keepAlive();
+            case "lease list" -> LeaseCommands.list();
+            case "lease revoke" -> LeaseCommands.revoke();
+            case "lease timetolive" -> LeaseCommands.timeToLive();
+            case "member add" -> MemberCommands.add();
+            case "member list" -> MemberCommands.list();
+            case "member promote" -> MemberCommands.promote();
+            case "member remove" -> MemberCommands.remove();
+            case "member update" -> MemberCommands.update();
             default -> throw unknown(path);
         };
     }
 
     private static Command endpointCommand(String path) {
         return switch (path) {
-            case "alarm disarm" -> new AlarmDisarmCommand();
-            case "alarm list" -> new AlarmListCommand();
+            case "alarm disarm" -> AlarmCommands.disarm();
+            case "alarm list" -> AlarmCommands.list();
             case "defrag" -> new EndpointDefragCommand();
             case "downgrade cancel" -> DowngradeCommand.cancellation();
             case "downgrade enable" -> DowngradeCommand.enabling();
@@ -220,22 +198,22 @@ final class CommandRegistry {
     private static Command authCommand(String path) {
         return switch (path) {
             case "auth can-i" -> new AuthCanICommand();
-            case "auth disable" -> new AuthDisableCommand();
-            case "auth enable" -> new AuthEnableCommand();
-            case "auth status" -> new AuthStatusCommand();
-            case "role add" -> new RoleAddCommand();
-            case "role delete" -> new RoleDeleteCommand();
-            case "role get" -> new RoleGetCommand();
-            case "role grant-permission" -> new RoleGrantPermissionCommand();
-            case "role list" -> new RoleListCommand();
-            case "role revoke-permission" -> new RoleRevokePermissionCommand();
-            case "user add" -> new UserAddCommand();
-            case "user delete" -> new UserDeleteCommand();
-            case "user get" -> new UserGetCommand();
-            case "user grant-role" -> new UserGrantRoleCommand();
-            case "user list" -> new UserListCommand();
-            case "user passwd" -> new UserPasswordCommand();
-            case "user revoke-role" -> new UserRevokeRoleCommand();
+            case "auth disable" -> AuthCommands.disable();
+            case "auth enable" -> AuthCommands.enable();
+            case "auth status" -> AuthCommands.status();
+            case "role add" -> RoleCommands.add();
+            case "role delete" -> RoleCommands.delete();
+            case "role get" -> RoleCommands.get();
+            case "role grant-permission" -> RoleCommands.grantPermission();
+            case "role list" -> RoleCommands.list();
+            case "role revoke-permission" -> RoleCommands.revokePermission();
+            case "user add" -> UserCommands.add();
+            case "user delete" -> UserCommands.delete();
+            case "user get" -> UserCommands.get();
+            case "user grant-role" -> UserCommands.grantRole();
+            case "user list" -> UserCommands.list();
+            case "user passwd" -> UserCommands.password();
+            case "user revoke-role" -> UserCommands.revokeRole();
             default -> throw unknown(path);
         };
     }

@@ -13,4 +13,23 @@ public interface Command {
      * @throws InterruptedException if the thread is interrupted
      */
     void run(RunningCommand command) throws InterruptedException;
+
+    /** What a command does; see {@link Command#run}. */
+    interface Action {
+        void run(RunningCommand command) throws InterruptedException;
+    }
+
+    static Command of(CommandSyntax syntax, Action action) {
+        return new Command() {
+            @Override
+            public CommandSyntax syntax() {
+                return syntax;
+            }
+
+            @Override
+            public void run(RunningCommand command) throws InterruptedException {
+                action.run(command);
+            }
+        };
+    }
 }

@@ -5,19 +5,21 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
-import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 
-/** {@code alarm disarm}: ends all alarms. */
-public final class AlarmDisarmCommand implements Command {
-    @Override
-    public CommandSyntax syntax() {
-        return new CommandSyntax("alarm disarm", "", "Disarms all alarms");
-    }
+/** The commands that begin with {@code alarm}. */
+public final class AlarmCommands {
 
-    @Override
-    public void run(RunningCommand command) throws InterruptedException {
+private AlarmCommands() {}
+
+/** {@code alarm disarm}: ends all alarms. */
+public static Command disarm() {
+return Command.of(new CommandSyntax("alarm disarm", "", "Disarms all alarms"), AlarmCommands::disarm);
+}
+
+    private static void disarm(RunningCommand command) throws InterruptedException {
         if (!command.positional().isEmpty()) {
             throw ExitException.badArguments("alarm disarm command accepts no arguments");
         }
@@ -37,4 +39,21 @@ public final class AlarmDisarmCommand implements Command {
     private static AlarmResponse send(RunningCommand command, AlarmRequest request) throws InterruptedException {
         return command.await(command.client().rpc().maintenance().alarm(request, command.timeout()));
     }
+
+/** {@code alarm list}: prints all alarms. */
+public static Command list() {
+return Command.of(new CommandSyntax("alarm list", "", "Lists all alarms"), AlarmCommands::list);
+}
+
+    private static void list(RunningCommand command) throws InterruptedException {
+        if (!command.positional().isEmpty()) {
+            throw ExitException.badArguments("alarm list command accepts no arguments");
+        }
+        command.format()
+                .alarms(command.await(command.client()
+                        .rpc()
+                        .maintenance()
+                        .alarm(AlarmRequest.getDefaultInstance(), command.timeout())));
+    }
+
 }

@@ -8,21 +8,24 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.AuthDisableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthStatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 
-/** {@code auth enable}: turns authentication on, and creates the role {@code root} if it is missing. */
-public final class AuthEnableCommand implements Command {
+/** The commands that begin with {@code auth}. */
+public final class AuthCommands {
     private static final String ROOT = "root";
 
-    @Override
-    public CommandSyntax syntax() {
-        return new CommandSyntax("auth enable", "", "Enables authentication");
-    }
+private AuthCommands() {}
 
-    @Override
-    public void run(RunningCommand command) throws InterruptedException {
+/** {@code auth enable}: turns authentication on, and creates the role {@code root} if it is missing. */
+public static Command enable() {
+return Command.of(new CommandSyntax("auth enable", "", "Enables authentication"), AuthCommands::enable);
+}
+
+    private static void enable(RunningCommand command) throws InterruptedException {
         UserArguments.requireCount(0, command.positional(), "auth enable command does not accept any arguments");
         AuthRpc auth = command.client().rpc().auth();
         try {
@@ -61,4 +64,31 @@ public final class AuthEnableCommand implements Command {
                 .build();
         RunningCommand.getResponse(auth.grantRole(grant, command.timeout()));
     }
+
+/** {@code auth disable}: turns authentication off. */
+public static Command disable() {
+return Command.of(new CommandSyntax("auth disable", "", "Disables authentication"), AuthCommands::disable);
+}
+
+    private static void disable(RunningCommand command) throws InterruptedException {
+        UserArguments.requireCount(0, command.positional(), "auth disable command does not accept any arguments");
+        command.await(
+                command.client().rpc().auth().disable(AuthDisableRequest.getDefaultInstance(), command.timeout()));
+        command.out().line("Authentication Disabled");
+    }
+
+/** {@code auth status}: prints whether authentication is on, and the auth revision. */
+public static Command status() {
+return Command.of(new CommandSyntax("auth status", "", "Returns authentication status"), AuthCommands::status);
+}
+
+    private static void status(RunningCommand command) throws InterruptedException {
+        UserArguments.requireCount(0, command.positional(), "auth status command does not accept any arguments");
+        command.format()
+                .authStatus(command.await(command.client()
+                        .rpc()
+                        .auth()
+                        .status(AuthStatusRequest.getDefaultInstance(), command.timeout())));
+    }
+
 }
