@@ -61,6 +61,9 @@
     <pharos.url>https://example.org/pharos</pharos.url>
     <pharos.maintainer>The Pharos authors &lt;pharos@example.org&gt;</pharos.maintainer>
 
+    <!-- The name on the module path. Each library sets its own; the programs are not meant for it. -->
+    <module.name>dev.pharos.program</module.name>
+
     <!-- Options of the compiler checks. Modules with generated sources and profiles can relax them. -->
     <lint>all,-processing</lint>
     <generated>.*/generated-(test-)?sources/.*</generated>
@@ -376,6 +379,13 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+          <configuration>
+            <archive>
+              <manifestEntries>
+                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+              </manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
@@ -385,7 +395,9 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <doclint>none</doclint>
+            <doclint>reference</doclint>
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+            <legacyMode>true</legacyMode>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
           </configuration>
@@ -593,6 +605,8 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xdoclint:reference</arg>
+                <arg>-Xdoclint/package:-dev.pharos.wire.proto.*</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -16,6 +16,7 @@
   <description>A Java client for etcd's v3 API, for clusters of Pharos and of etcd.</description>
 
   <properties>
+    <module.name>dev.pharos.client</module.name>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>

@@ -16,6 +16,7 @@
   <description>Client for service discovery on the API of etcd: registration, load balancing, health checks.</description>
 
   <properties>
+    <module.name>dev.pharos.discovery</module.name>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>

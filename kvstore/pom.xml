@@ -15,6 +15,10 @@
   <name>Pharos Key-Value Store</name>
   <description>The replicated key-value store: MVCC, leases, watches, members. A library without a network.</description>
 
+  <properties>
+    <module.name>dev.pharos.kvstore</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>

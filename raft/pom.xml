@@ -15,6 +15,10 @@
   <name>Pharos Raft</name>
   <description>Consensus: a pure Raft core, its durable log, and the node that drives both.</description>
 
+  <properties>
+    <module.name>dev.pharos.raft</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

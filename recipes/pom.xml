@@ -16,6 +16,7 @@
   <description>Locks, elections, queues, topics and more, on the API of etcd.</description>
 
   <properties>
+    <module.name>dev.pharos.recipes</module.name>
     <!-- Applications use this module, so the profile "quick" builds its Javadoc. -->
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>

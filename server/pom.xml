@@ -15,6 +15,10 @@
   <name>Pharos Server</name>
   <description>The server: a member that every etcd v3 client takes for etcd.</description>
 
+  <properties>
+    <module.name>dev.pharos.server</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>

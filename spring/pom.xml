@@ -15,6 +15,7 @@
   <description>Service discovery, shared configuration, locks and leader election for Spring Boot applications.</description>
 
   <properties>
+    <module.name>dev.pharos.spring</module.name>
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <!-- The parent sets these directly, which would override Spring Boot's choice. -->

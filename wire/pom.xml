@@ -16,6 +16,7 @@
   <description>The contract with etcd's clients and members: messages, services, keys and ranges, errors, records.</description>
 
   <properties>
+    <module.name>dev.pharos.wire</module.name>
     <!-- Newer versions of the plugin need Maven 3.9. -->
     <generated.sources>${project.build.directory}/generated-sources/protobuf</generated.sources>
   </properties>

@@ -1,9 +1,9 @@
 package dev.pharos.agent;
-import dev.pharos.client.internal.program.ConnectionMixin;
 
 import dev.pharos.agent.dns.DnsRecords;
 import dev.pharos.agent.listen.TcpGateway;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.internal.program.ConnectionMixin;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.dns.SrvRecord;
 import dev.pharos.wire.internal.text.GoDuration;

@@ -1,8 +1,8 @@
 package dev.pharos.agent;
-import dev.pharos.client.internal.program.Systemd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.client.internal.program.Systemd;
 import dev.pharos.wire.BuildInfo;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -29,7 +29,8 @@ public final class AgentMain {
     private AgentMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
+        System.getProperties()
+                .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
         configureLog();
         try {
             CommandLine commandLine = AgentCommand.parse(List.of(arguments));

@@ -1,9 +1,9 @@
 package dev.pharos.agent;
-import dev.pharos.client.internal.program.ConnectionMixin;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.internal.program.ConnectionMixin;
 import dev.pharos.client.model.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,5 +72,4 @@ final class ClusterFlags {
         }
         return connect(urls);
     }
-
 }

@@ -1,5 +1,4 @@
 package dev.pharos.agent;
-import dev.pharos.client.internal.program.ProgramMetrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,14 +15,15 @@ import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.recipes.cache.PrefixCache;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +64,7 @@ final class NodeAgent {
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
 
     private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_");
-private final AgentLifecycle parts = new AgentLifecycle();
+    private final AgentLifecycle parts = new AgentLifecycle();
 
     private NodeAgent(AgentOptions options) {
         this.options = options;

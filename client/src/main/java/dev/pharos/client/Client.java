@@ -1,11 +1,11 @@
 package dev.pharos.client;
 
-import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.Namespace;
+import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Kv;
-import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.lease.AsyncLeases;
 import dev.pharos.client.lease.LeaseRenewalService;
 import dev.pharos.client.lease.Leases;
@@ -16,6 +16,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
+import dev.pharos.wire.Internal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,19 +36,20 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Client implements AutoCloseable {
     private final ClusterChannel channel;
-    private final ClientSettings settings;
+    private final Namespace namespace;
+    private final Duration timeout;
+    private final CallbackDispatcher dispatcher;
     private final RpcClient rpc;
     private final Kv kv;
     private final LeaseRenewalService renewalService;
     private final Leases leases;
     private final WatchClient watchClient;
 
-    Client(ClusterChannel channel, ClientSettings settings) {
-        Namespace namespace = settings.namespace();
-        Duration timeout = settings.callTimeout();
-        CallbackDispatcher dispatcher = settings.dispatcher();
+    Client(ClusterChannel channel, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
         this.channel = channel;
-        this.settings = settings;
+        this.namespace = namespace;
+        this.timeout = timeout;
+        this.dispatcher = dispatcher;
         this.renewalService = new LeaseRenewalService(channel, timeout, dispatcher);
         this.rpc = new RpcClient(channel, renewalService);
         this.kv = new Kv(new AsyncKv(rpc.kv(), namespace, timeout, dispatcher));
@@ -79,7 +81,7 @@ public final class Client implements AutoCloseable {
      * this client's options and is closed together with it, if not earlier.
      */
     public Client forEndpoint(Endpoint endpoint) {
-        return new Client(channel.forEndpoint(endpoint), settings);
+        return new Client(channel.forEndpoint(endpoint), namespace, timeout, dispatcher);
     }
 
     public List<Endpoint> endpoints() {
@@ -128,9 +130,14 @@ public final class Client implements AutoCloseable {
         return watchClient.open(options, listener, WatchStartPolicy.ENDLESS);
     }
 
-    /** Returns the dispatcher that runs callbacks and completes futures, outside of the network thread. */
+    /**
+     * Returns the dispatcher that runs callbacks and completes futures, outside of the network thread.
+     *
+     * @hidden
+     */
+    @Internal
     public CallbackDispatcher dispatcher() {
-        return settings.dispatcher();
+        return dispatcher;
     }
 
     /**

@@ -1,20 +1,21 @@
 package dev.pharos.client;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.nio.file.Path;
-import dev.pharos.wire.internal.tls.PemFiles;
-import dev.pharos.client.internal.channel.ConnectionOptions.Login;
 
-import dev.pharos.client.internal.channel.ClusterChannel;
-import dev.pharos.client.internal.channel.ConnectionOptions;
-import dev.pharos.client.internal.channel.ConnectionOptions.KeepAlive;
-import dev.pharos.client.internal.channel.ConnectionOptions.MessageLimits;
-import dev.pharos.client.internal.classpath.IncompatibleLibraryError;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.internal.Namespace;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.ConnectionOptions;
+import dev.pharos.client.internal.channel.ConnectionOptions.KeepAlive;
+import dev.pharos.client.internal.channel.ConnectionOptions.Login;
+import dev.pharos.client.internal.channel.ConnectionOptions.MessageLimits;
+import dev.pharos.client.internal.classpath.IncompatibleLibraryError;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.internal.tls.PemFiles;
 import dev.pharos.wire.value.Bytes;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,11 @@ public final class ClientBuilder {
     }
 
     private static List<String> secretsIn(Path file) {
-        List<String> lines = new String(PemFiles.read(file), UTF_8).lines().filter(line -> !line.isEmpty()).limit(2).toList();
+        List<String> lines = new String(PemFiles.read(file), UTF_8)
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .limit(2)
+                .toList();
         if (lines.isEmpty()) {
             throw new IllegalArgumentException(file + " is empty; write the password or the token into it");
         }
@@ -212,7 +217,9 @@ public final class ClientBuilder {
                             + "; change http:// to https://, or remove the TLS options");
         }
         ConnectionOptions options = new ConnectionOptions(
-                endpoints, tls.map(TlsOptions::toClientTls), login,
+                endpoints,
+                tls.map(TlsOptions::toClientTls),
+                login,
                 connectTimeout,
                 keepAlive,
                 messageLimits,
@@ -226,6 +233,6 @@ public final class ClientBuilder {
                     + "; change http:// to https://, or leave it out");
         }
         Executor executor = callbackExecutor.orElseGet(CallbackThreadPool::create);
-        return new Client(channel, new ClientSettings(namespace, callTimeout, new CallbackDispatcher(executor)));
+        return new Client(channel, namespace, callTimeout, new CallbackDispatcher(executor));
     }
 }

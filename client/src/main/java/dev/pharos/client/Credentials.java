@@ -1,7 +1,6 @@
 package dev.pharos.client;
 
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** How the client authenticates to servers with authentication enabled. */
 public sealed interface Credentials {

@@ -1,19 +1,22 @@
 package dev.pharos.client;
 
 import dev.pharos.client.internal.channel.ClusterChannel;
-import dev.pharos.client.rpc.KvRpc;
+import dev.pharos.client.internal.watch.WatchQueue;
 import dev.pharos.client.lease.LeaseRenewalService;
 import dev.pharos.client.lease.LeaseRpc;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.client.rpc.ClusterRpc;
 import dev.pharos.client.rpc.ElectionRpc;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.client.rpc.LockRpc;
 import dev.pharos.client.rpc.MaintenanceRpc;
-import dev.pharos.client.internal.watch.WatchQueue;
+import dev.pharos.wire.Internal;
 
 /**
  * The low-level client for etcd's gRPC API. Its methods take and return protobuf messages; it is meant for
  * administration and for tools that show or forward the servers' responses.
+ *
+ * <p><b>Experimental:</b> the messages are generated, and change with the versions of etcd and of protobuf.
  *
  * <p>Thread-safe. Futures complete on the network thread, so dependent stages must not block.
  */
@@ -34,7 +37,12 @@ public final class RpcClient {
         this.auth = new AuthRpc(channel);
     }
 
-    /** Returns the channel below all services, for calls that have no method here. Don't close it. */
+    /**
+     * Returns the channel below all services, for calls that have no method here. Don't close it.
+     *
+     * @hidden
+     */
+    @Internal
     public ClusterChannel channel() {
         return channel;
     }
@@ -47,7 +55,12 @@ public final class RpcClient {
         return leases;
     }
 
-    /** Opens a separate watch stream for the caller. */
+    /**
+     * Opens a separate watch stream for the caller.
+     *
+     * @hidden
+     */
+    @Internal
     public WatchQueue watchQueue() {
         return new WatchQueue(channel);
     }

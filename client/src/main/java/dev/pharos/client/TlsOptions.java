@@ -1,6 +1,6 @@
 package dev.pharos.client;
-import dev.pharos.wire.internal.tls.ClientTls;
 
+import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.util.Optional;
 

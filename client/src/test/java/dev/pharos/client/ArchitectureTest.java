@@ -6,9 +6,22 @@ import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.client")
-            .layers("metrics", "model", "internal.classpath", "internal", "internal.failover", "internal.channel", "internal.watch", "rpc", "kv", "lease", "watch", PackageMap.ENTRANCE, "internal.program");
+            .layers(
+                    "metrics",
+                    "model",
+                    "internal.classpath",
+                    "internal",
+                    "internal.failover",
+                    "internal.channel",
+                    "internal.watch",
+                    "rpc",
+                    "kv",
+                    "lease",
+                    "watch",
+                    PackageMap.ENTRANCE,
+                    "internal.program");
 
-@Test
+    @Test
     void the_client_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).publicApi().check();
     }

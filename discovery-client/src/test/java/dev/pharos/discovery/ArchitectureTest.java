@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.discovery")
             .allow("metrics")
-            .allow("model").allow("internal", "model")
+            .allow("model")
+            .allow("internal", "model")
             .allow("health.probe", "model")
             .allow("health", "model", "health.probe")
             .allow("admin", "model")

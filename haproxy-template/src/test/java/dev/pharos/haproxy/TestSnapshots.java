@@ -1,11 +1,11 @@
 package dev.pharos.haproxy;
 
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.haproxy.registry.RegistrySnapshot;
 import java.time.Instant;
 import java.util.Map;
 

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.recipes")
             .allow("cache")
-            .allow(PackageMap.ENTRANCE).allow("internal.retry", PackageMap.ENTRANCE)
+            .allow(PackageMap.ENTRANCE)
+            .allow("internal.retry", PackageMap.ENTRANCE)
             .allow("session", "internal.retry")
             .allow("stm", "internal.retry")
             .allow("atomic", "internal.retry")

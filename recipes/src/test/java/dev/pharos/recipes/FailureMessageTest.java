@@ -11,6 +11,7 @@ import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.DistributedSemaphore;
 import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -59,7 +60,7 @@ final class FailureMessageTest {
     @Test
     void a_session_says_why_it_has_no_lease() {
         assertExplained(() -> Session.open(client, TTL), "lease grant");
-        Eventually.await(() -> session.requestFailure().isPresent());
+        Await.until(() -> session.requestFailure().isPresent());
         assertExplained(session::lease, "the session has no lease");
     }
 

@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.testkit.await.Await;
 import java.util.List;
 
 /** All keys with a prefix, for tests that wait until they are as expected. */
@@ -21,6 +22,6 @@ public record PrefixKeys(Client client, String prefix) {
 
     /** Polls instead of watching, so that the servers' watch metrics aren't affected. */
     public void awaitCount(int count) {
-        Eventually.await(() -> list().size() == count);
+        Await.until(() -> list().size() == count);
     }
 }

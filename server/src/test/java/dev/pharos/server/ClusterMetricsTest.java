@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.validation.TestRequests;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;

@@ -14,6 +14,7 @@ import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;

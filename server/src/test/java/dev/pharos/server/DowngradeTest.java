@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeInfo;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;

@@ -8,6 +8,7 @@ import dev.pharos.raft.storage.record.LogIdentity;
 import dev.pharos.raft.storage.wal.WalOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;

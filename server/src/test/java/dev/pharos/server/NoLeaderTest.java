@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.validation.TestRequests;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;

@@ -13,6 +13,7 @@ import dev.pharos.server.network.ListenException;
 import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.testkit.await.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -19,9 +19,13 @@ class WireArchitectureTest {
             .allow("proto.leasepb", "proto.etcdserverpb")
             .allow("proto.v3lockpb", "proto.etcdserverpb")
             .allow("proto.v3electionpb", "proto.etcdserverpb", "proto.mvccpb")
-            .allow(PackageMap.ENTRANCE).allow("value").allow("error").allow("registry", "value", PackageMap.ENTRANCE).allow("internal.*", "error");
+            .allow(PackageMap.ENTRANCE)
+            .allow("value")
+            .allow("error")
+            .allow("registry", "value", PackageMap.ENTRANCE)
+            .allow("internal.*", "error");
 
-@Test
+    @Test
     void the_wire_module_follows_the_architecture_rules() {
         ArchitectureRules.of(PACKAGES).publicApi().check();
     }

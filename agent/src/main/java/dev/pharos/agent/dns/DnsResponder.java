@@ -1,10 +1,9 @@
 package dev.pharos.agent.dns;
-import java.util.function.Function;
-import com.codahale.metrics.Counter;
-import dev.pharos.client.internal.program.ProgramMetrics;
 
+import com.codahale.metrics.Counter;
 import dev.pharos.agent.dns.DnsZone.Answer;
 import dev.pharos.agent.dns.DnsZone.Entry;
+import dev.pharos.client.internal.program.ProgramMetrics;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
@@ -69,7 +69,7 @@ public final class DnsResponder {
                 .toList();
         this.options = options;
         this.ownAddress = ownAddress;
-this.responses = metrics.counters("dns_responses_total", "Responses to DNS questions, by their code.", "rcode");
+        this.responses = metrics.counters("dns_responses_total", "Responses to DNS questions, by their code.", "rcode");
     }
 
     /** Returns the response; empty for what isn't a question, because two servers could answer each other forever. */

@@ -1,10 +1,4 @@
 package dev.pharos.agent.http;
-import java.util.concurrent.CompletableFuture;
-import dev.pharos.client.internal.program.ProgramMetrics;
-import dev.pharos.client.internal.program.HttpService.Request;
-import dev.pharos.client.internal.program.HttpService.Reply;
-import dev.pharos.client.internal.program.HttpService;
-
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
@@ -14,6 +8,10 @@ import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.client.internal.program.HttpService;
+import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.wire.registry.InstanceAttributes;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -21,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -68,14 +67,18 @@ public final class AgentApi implements AutoCloseable {
         }
         this.sources = sources;
         sources.metrics()
- .add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
- .add("definitions_with_problems", "Service definitions that are invalid, or can't be registered.", this::troubledDefinitions);
-        this.server = new HttpService(address, connection -> {}, request -> CompletableFuture.supplyAsync(() -> reply(request), threads));
+                .add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
+                .add(
+                        "definitions_with_problems",
+                        "Service definitions that are invalid, or can't be registered.",
+                        this::troubledDefinitions);
+        this.server = new HttpService(
+                address, connection -> {}, request -> CompletableFuture.supplyAsync(() -> reply(request), threads));
     }
 
     private Reply reply(Request request) {
         String path = request.path();
-boolean isService = path.startsWith(SERVICES + "/");
+        boolean isService = path.startsWith(SERVICES + "/");
         String label = isService ? path.substring(SERVICES.length() + 1) : "";
         try {
             return switch (request.method() + " " + (isService ? SERVICES + "/NAME" : path)) {
@@ -103,20 +106,21 @@ boolean isService = path.startsWith(SERVICES + "/");
     }
 
     private Reply put(String label, String definition) throws IOException {
-sources.saved().put(label, definition);
-return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
+        sources.saved().put(label, definition);
+        return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
     }
 
     private Reply list() {
         JsonArray services = new JsonArray();
         sources.files().statuses().forEach(status -> services.add(toJson(status, "file")));
         sources.saved().statuses().forEach(status -> services.add(toJson(status, "api")));
-        return Reply.json(200,
+        return Reply.json(
+                200,
                 new GsonBuilder()
-                                .setPrettyPrinting()
-                                .disableHtmlEscaping()
-                                .create()
-                                .toJson(services));
+                        .setPrettyPrinting()
+                        .disableHtmlEscaping()
+                        .create()
+                        .toJson(services));
     }
 
     private static JsonObject toJson(ServiceDefinitionFolder.Status status, String source) {
@@ -160,7 +164,11 @@ return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
     }
 
     private Reply metrics() {
-        String ofProxy = sources.proxy().map(proxy -> proxy.metrics().completeOnTimeout("", METRICS_SECONDS, TimeUnit.SECONDS).join()).orElse("");
+        String ofProxy = sources.proxy()
+                .map(proxy -> proxy.metrics()
+                        .completeOnTimeout("", METRICS_SECONDS, TimeUnit.SECONDS)
+                        .join())
+                .orElse("");
         return Reply.metrics(sources.metrics().text() + ofProxy);
     }
 

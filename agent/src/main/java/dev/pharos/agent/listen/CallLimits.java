@@ -1,13 +1,13 @@
 package dev.pharos.agent.listen;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.FieldCount;
 import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.error.ErrorExplanation;
-import dev.pharos.wire.error.EtcdError;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;

@@ -1,6 +1,6 @@
 package dev.pharos.agent.listen;
-import dev.pharos.client.internal.program.HttpService;
 
+import dev.pharos.client.internal.program.HttpService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;

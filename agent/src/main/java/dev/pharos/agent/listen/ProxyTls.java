@@ -91,8 +91,10 @@ public final class ProxyTls {
             if (!options.cipherSuites().isEmpty()) {
                 builder.ciphers(checkSuites(options.cipherSuites()));
             }
-            return new Material(builder.build(), options.revocationList().map(PemFiles::loadRevocationLists).orElse(List.of()));
-} catch (SSLException | GeneralSecurityException unusable) {
+            return new Material(
+                    builder.build(),
+                    options.revocationList().map(PemFiles::loadRevocationLists).orElse(List.of()));
+        } catch (SSLException | GeneralSecurityException unusable) {
             throw new IllegalArgumentException("TLS can't be set up: " + unusable.getMessage(), unusable);
         }
     }

@@ -1,5 +1,4 @@
 package dev.pharos.agent.listen;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 
 import dev.pharos.wire.internal.dns.SrvRecord;
 import io.netty.bootstrap.Bootstrap;
@@ -17,6 +16,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -75,8 +75,11 @@ public final class TcpGateway implements AutoCloseable {
                     }
                 });
         try {
-            ChannelFuture bound = server.channel(NioServerSocketChannel.class).bind(address).awaitUninterruptibly();
-if (!bound.isSuccess()) { throw new IOException(bound.cause().getMessage(), bound.cause()); }
+            ChannelFuture bound =
+                    server.channel(NioServerSocketChannel.class).bind(address).awaitUninterruptibly();
+            if (!bound.isSuccess()) {
+                throw new IOException(bound.cause().getMessage(), bound.cause());
+            }
         } catch (IOException unusable) {
             close();
             throw unusable;

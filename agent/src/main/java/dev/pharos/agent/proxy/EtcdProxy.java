@@ -1,10 +1,6 @@
 package dev.pharos.agent.proxy;
-import com.google.gson.JsonObject;
-import dev.pharos.client.internal.program.ProgramMetrics;
-import dev.pharos.client.internal.program.HttpService.Request;
-import dev.pharos.client.internal.program.HttpService.Reply;
-import dev.pharos.client.internal.program.HttpService;
 
+import com.google.gson.JsonObject;
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
 import dev.pharos.agent.relay.Caller;
@@ -17,6 +13,10 @@ import dev.pharos.agent.view.PrefixViewReader;
 import dev.pharos.agent.watch.SharedWatches;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Namespace;
+import dev.pharos.client.internal.program.HttpService;
+import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -75,7 +75,7 @@ public final class EtcdProxy implements AutoCloseable {
     private final @Nullable ProxyMembers members;
     private final Map<LocalCall, EtcdMethod> openCalls = new HashMap<>();
     private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_proxy_");
-private long startedCalls;
+    private long startedCalls;
 
     /** Starts to load the views. The client must stay open until this is closed. */
     public EtcdProxy(Client client, Options options) {
@@ -91,14 +91,16 @@ private long startedCalls;
         this.members =
                 options.members().map(own -> new ProxyMembers(client, own)).orElse(null);
         metrics.add("calls_total", "Calls that local programs have started.", () -> (double) startedCalls)
- .add("open_calls", "Calls and streams that have not ended.", openCalls::size)
- .add("local_reads_total", "Reads that a local copy has answered.", () -> (double) views.localReads())
- .add("stale_reads_total", "Those of them that the cluster could not confirm.", () -> (double) views.staleReads())
- .add("live_views", "Followed prefixes whose copy is current.", () -> (double) views.liveViews())
- .add("watches", "Watches of local programs.", () -> (double) watches.watchCount())
- .add("cluster_watches", "Watches on the cluster that serve them.", () -> (double) watches.feedCount())
- .add("cluster_keep_alive_streams", "Streams to the cluster that renew leases.", () -> (double) renewals.streamCount());
-upstream.loop().execute(views::start);
+                .add("open_calls", "Calls and streams that have not ended.", openCalls::size)
+                .add("local_reads_total", "Reads that a local copy has answered.", () -> (double) views.localReads())
+                .add("stale_reads_total", "Those of them that the cluster could not confirm.", () ->
+                        (double) views.staleReads())
+                .add("live_views", "Followed prefixes whose copy is current.", () -> (double) views.liveViews())
+                .add("watches", "Watches of local programs.", () -> (double) watches.watchCount())
+                .add("cluster_watches", "Watches on the cluster that serve them.", () -> (double) watches.feedCount())
+                .add("cluster_keep_alive_streams", "Streams to the cluster that renew leases.", () ->
+                        (double) renewals.streamCount());
+        upstream.loop().execute(views::start);
     }
 
     /** Serves the etcd API and the pages for monitoring at an address, until the result is closed. */
@@ -182,19 +184,28 @@ upstream.loop().execute(views::start);
         return switch (request.path()) {
             case "/health", "/proxy/health" -> health();
             case "/metrics", "/proxy/metrics" -> metrics().thenApply(Reply::metrics);
-            default -> CompletableFuture.completedFuture(Reply.text(404, "the agent serves gRPC, /health and /metrics here; ask a member for /v2, /v3 and other pages"));
+            default ->
+                CompletableFuture.completedFuture(Reply.text(
+                        404,
+                        "the agent serves gRPC, /health and /metrics here; ask a member for /v2, /v3 and other pages"));
         };
     }
 
     /** A refusal also shows that the cluster works, as it does for {@code etcdctl endpoint health}. */
     private CompletableFuture<Reply> health() {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        upstream.loop().execute(() -> probes.ask(HEALTH, result -> {
-            JsonObject json = new JsonObject();
-            json.addProperty("health", Boolean.toString(!result.isUnavailable()));
-            json.addProperty("reason", result.isUnavailable() ? "no member with a leader answers: " + result.status().getDescription() : "");
-            reply.complete(Reply.json(result.isUnavailable() ? 503 : 200, json.toString()));
-        }));
+        upstream.loop()
+                .execute(() -> probes.ask(HEALTH, result -> {
+                    JsonObject json = new JsonObject();
+                    json.addProperty("health", Boolean.toString(!result.isUnavailable()));
+                    json.addProperty(
+                            "reason",
+                            result.isUnavailable()
+                                    ? "no member with a leader answers: "
+                                            + result.status().getDescription()
+                                    : "");
+                    reply.complete(Reply.json(result.isUnavailable() ? 503 : 200, json.toString()));
+                }));
         return reply;
     }
 

@@ -1,10 +1,10 @@
 package dev.pharos.agent.registration;
-import dev.pharos.wire.internal.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
@@ -198,7 +198,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             throw new IllegalArgumentException("this agent has " + MAX_DEFINITIONS + " services already; delete some");
         }
         DurableFiles.replace(file, text);
-scan();
+        scan();
     }
 
     /**
@@ -218,7 +218,6 @@ scan();
         }
         return folder.resolve(label + ".yaml");
     }
-
 
     public synchronized List<Status> statuses() {
         List<Status> statuses = new ArrayList<>();

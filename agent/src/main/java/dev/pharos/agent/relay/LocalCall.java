@@ -2,9 +2,9 @@ package dev.pharos.agent.relay;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import dev.pharos.wire.internal.GrpcRefusal;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.GrpcRefusal;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;

@@ -1,8 +1,8 @@
 package dev.pharos.agent.watch;
 
 import dev.pharos.agent.watch.WatchFeed.Topic;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.WatchCancelReason;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest.FilterType;

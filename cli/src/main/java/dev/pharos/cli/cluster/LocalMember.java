@@ -1,8 +1,8 @@
 package dev.pharos.cli.cluster;
-import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +67,10 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
      * @param cluster the members at that time, as for {@code --initial-cluster}
      */
     void save(String state, String cluster) throws IOException {
-        DurableFiles.replace(Files.createDirectories(folder).resolve(SETTINGS), String.join("\n", "client=" + clientPort, "peer=" + peerPort, "state=" + state, "cluster=" + cluster, ""));
+        DurableFiles.replace(
+                Files.createDirectories(folder).resolve(SETTINGS),
+                String.join(
+                        "\n", "client=" + clientPort, "peer=" + peerPort, "state=" + state, "cluster=" + cluster, ""));
     }
 
     String name() {

@@ -1,5 +1,4 @@
 package dev.pharos.cli.runtime;
-import java.util.OptionalInt;
 
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.text.ByteText;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /** Builds a client from the common flags. */
@@ -33,10 +33,9 @@ final class ClientFromFlags {
             throw new ExitException(ExitCode.BAD_CONNECTION, "etcdclient: no available endpoints");
         }
         ClientBuilder builder = Client.builder()
-                .keepAlive(nonNegativeDuration("keepalive-time"), nonNegativeDuration("keepalive-timeout"))
-                ;
-limit("max-request-bytes").ifPresent(builder::maxRequestBytes);
-limit("max-recv-bytes").ifPresent(builder::maxResponseBytes);
+                .keepAlive(nonNegativeDuration("keepalive-time"), nonNegativeDuration("keepalive-timeout"));
+        limit("max-request-bytes").ifPresent(builder::maxRequestBytes);
+        limit("max-recv-bytes").ifPresent(builder::maxResponseBytes);
         Duration dialTimeout = nonNegativeDuration("dial-timeout");
         if (!dialTimeout.isZero()) {
             builder.connectTimeout(dialTimeout);

@@ -1,6 +1,4 @@
 package dev.pharos.cli.v2;
-import java.util.Optional;
-import dev.pharos.wire.internal.tls.ClientTls;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -11,10 +9,12 @@ import dev.pharos.cli.v2.client.V2KeysResult;
 import dev.pharos.cli.v2.client.V2Request;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -43,7 +43,13 @@ final class V2Cluster implements AutoCloseable {
     }
 
     static V2Client client(String... urls) {
-        return new V2Client(new V2ClientOptions(List.of(urls), new ClientTls(Optional.empty(), Optional.empty(), Optional.empty()), "", TIMEOUT, TIMEOUT, TIMEOUT));
+        return new V2Client(new V2ClientOptions(
+                List.of(urls),
+                new ClientTls(Optional.empty(), Optional.empty(), Optional.empty()),
+                "",
+                TIMEOUT,
+                TIMEOUT,
+                TIMEOUT));
     }
 
     /** Starts one member, named {@code default}, on this data directory. Skips the test if the server is missing. */

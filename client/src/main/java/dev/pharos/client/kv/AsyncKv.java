@@ -1,13 +1,13 @@
 package dev.pharos.client.kv;
 
-import dev.pharos.client.rpc.KvRpc;
-import dev.pharos.client.internal.Namespace;
-
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.rpc.KvRpc;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
@@ -27,6 +27,8 @@ public final class AsyncKv {
     private final Duration timeout;
     private final CallbackDispatcher dispatcher;
 
+    /** @hidden */
+    @Internal
     public AsyncKv(KvRpc rpc, Namespace namespace, Duration timeout, CallbackDispatcher dispatcher) {
         this.rpc = rpc;
         this.namespace = namespace;

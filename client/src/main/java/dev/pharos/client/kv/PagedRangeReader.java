@@ -1,9 +1,8 @@
 package dev.pharos.client.kv;
 
-import dev.pharos.client.rpc.KvRpc;
-
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

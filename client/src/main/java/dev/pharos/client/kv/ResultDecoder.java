@@ -1,7 +1,6 @@
 package dev.pharos.client.kv;
 
 import dev.pharos.client.internal.Namespace;
-
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

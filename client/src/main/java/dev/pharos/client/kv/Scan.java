@@ -1,10 +1,9 @@
 package dev.pharos.client.kv;
 
-import dev.pharos.client.rpc.KvRpc;
-
 import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;

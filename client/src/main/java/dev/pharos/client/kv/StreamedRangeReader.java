@@ -1,10 +1,9 @@
 package dev.pharos.client.kv;
 
-import dev.pharos.client.rpc.KvRpc;
-
 import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeStreamResponse;

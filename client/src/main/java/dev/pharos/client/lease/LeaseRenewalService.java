@@ -1,13 +1,14 @@
 package dev.pharos.client.lease;
 
+import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RpcRequest;
-import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 import java.time.Duration;
@@ -18,9 +19,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
-/** Renews all leases of a client over one stream. Thread-safe; the work is done on the event loop. */
+/**
+ * Renews all leases of a client over one stream. Thread-safe; the work is done on the event loop.
+ *
+ * @hidden
+ */
 // The ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
+@Internal
 public final class LeaseRenewalService implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 

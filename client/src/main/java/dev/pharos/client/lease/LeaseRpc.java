@@ -1,10 +1,11 @@
 package dev.pharos.client.lease;
 
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
-import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
@@ -28,6 +29,8 @@ public final class LeaseRpc {
     private final ClusterChannel channel;
     private final LeaseRenewalService renewalService;
 
+    /** @hidden */
+    @Internal
     public LeaseRpc(ClusterChannel channel, LeaseRenewalService renewalService) {
         this.channel = channel;
         this.renewalService = renewalService;

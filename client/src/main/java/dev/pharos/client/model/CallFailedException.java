@@ -1,7 +1,6 @@
 package dev.pharos.client.model;
 
 import dev.pharos.client.internal.DurationText;
-
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.time.Duration;

@@ -1,12 +1,18 @@
 package dev.pharos.client.model;
 
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.net.UnknownHostException;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Adds a hint about the next step to the messages of errors whose cause is known. */
+/**
+ * Adds a hint about the next step to the messages of errors whose cause is known.
+ *
+ * @hidden
+ */
+@Internal
 public final class ErrorHints {
     /** Connection errors: a part of the message of gRPC, Netty, the JDK or a server, and the hint. */
     private static final Map<String, String> CONNECTION_HINTS = Map.of(

@@ -2,6 +2,7 @@ package dev.pharos.client.rpc;
 
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.AuthDisableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthDisableResponse;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
@@ -42,6 +43,8 @@ import java.util.concurrent.CompletableFuture;
 public final class AuthRpc {
     private final ClusterChannel channel;
 
+    /** @hidden */
+    @Internal
     public AuthRpc(ClusterChannel channel) {
         this.channel = channel;
     }

@@ -2,6 +2,7 @@ package dev.pharos.client.rpc;
 
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 public final class ClusterRpc {
     private final ClusterChannel channel;
 
+    /** @hidden */
+    @Internal
     public ClusterRpc(ClusterChannel channel) {
         this.channel = channel;
     }

@@ -3,6 +3,7 @@ package dev.pharos.client.rpc;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
 import dev.pharos.wire.proto.v3electionpb.CampaignResponse;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
@@ -19,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 public final class ElectionRpc {
     private final ClusterChannel channel;
 
+    /** @hidden */
+    @Internal
     public ElectionRpc(ClusterChannel channel) {
         this.channel = channel;
     }

@@ -6,6 +6,7 @@ import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -42,12 +43,14 @@ public final class KvRpc {
 
     private final ClusterChannel channel;
 
+    /** @hidden */
+    @Internal
     public KvRpc(ClusterChannel channel) {
         this.channel = channel;
     }
 
     /** Returns the endpoints that the client knows. */
-public List<Endpoint> endpoints() {
+    public List<Endpoint> endpoints() {
         return channel.endpoints();
     }
 
@@ -60,7 +63,12 @@ public List<Endpoint> endpoints() {
         return ResponseStream.open(channel, KVGrpc.getRangeStreamMethod(), request, LeaderRequirement.NOT_REQUIRED);
     }
 
-    /** Streams a range to a listener. Call {@link RequestStream#request} to receive messages. */
+    /**
+     * Streams a range to a listener. Call {@link RequestStream#request} to receive messages.
+     *
+     * @hidden
+     */
+    @Internal
     public RequestStream<RangeRequest> rangeStream(RangeRequest request, StreamListener<RangeStreamResponse> listener) {
         RequestStream<RangeRequest> stream =
                 channel.open(KVGrpc.getRangeStreamMethod(), listener, LeaderRequirement.NOT_REQUIRED);

@@ -2,6 +2,7 @@ package dev.pharos.client.rpc;
 
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.LockResponse;
@@ -17,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 public final class LockRpc {
     private final ClusterChannel channel;
 
+    /** @hidden */
+    @Internal
     public LockRpc(ClusterChannel channel) {
         this.channel = channel;
     }

@@ -3,6 +3,7 @@ package dev.pharos.client.rpc;
 import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RpcRequest;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
@@ -28,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 public final class MaintenanceRpc {
     private final ClusterChannel channel;
 
+    /** @hidden */
+    @Internal
     public MaintenanceRpc(ClusterChannel channel) {
         this.channel = channel;
     }

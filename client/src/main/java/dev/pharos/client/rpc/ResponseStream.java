@@ -4,7 +4,6 @@ import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.StreamListener;
-
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import io.grpc.MethodDescriptor;
@@ -31,7 +30,7 @@ public final class ResponseStream<A> implements AutoCloseable {
         stream.request(PREFETCH);
     }
 
-    public static <Q, A> ResponseStream<A> open(
+    static <Q, A> ResponseStream<A> open(
             ClusterChannel channel, MethodDescriptor<Q, A> method, Q request, LeaderRequirement leaderRequirement) {
         return new ResponseStream<>(listener -> {
             RequestStream<Q> opened = channel.open(method, listener, leaderRequirement);

@@ -1,14 +1,14 @@
 package dev.pharos.client.watch;
 
+import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
-import dev.pharos.client.rpc.KvRpc;
-import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.kv.Scan;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.value.KeyRange;

@@ -1,22 +1,28 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.internal.channel.ClusterChannel;
 import dev.pharos.client.internal.CallbackDispatcher;
-import dev.pharos.client.kv.AsyncKv;
-import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.client.internal.Namespace;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.watch.ResumingWatchStream;
+import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.client.rpc.KvRpc;
 import dev.pharos.client.watch.WatchOptions.Option;
-import dev.pharos.client.internal.watch.ResumingWatchStream;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Manages all watches of a client, which share one stream. Thread-safe. */
+/**
+ * Manages all watches of a client, which share one stream. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class WatchClient implements AutoCloseable {
     private final ResumingWatchStream stream;
     private final RangeSnapshotReader reader;

@@ -1,5 +1,6 @@
 package dev.pharos.client.watch;
 
+import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.model.CallFailedException;
@@ -7,7 +8,6 @@ import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchOptions.Option;
-import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;

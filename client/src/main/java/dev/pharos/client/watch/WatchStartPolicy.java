@@ -1,6 +1,13 @@
 package dev.pharos.client.watch;
 
-/** How long a watch tries to start. */
+import dev.pharos.wire.Internal;
+
+/**
+ * How long a watch tries to start.
+ *
+ * @hidden
+ */
+@Internal
 public enum WatchStartPolicy {
     /** Fails after one call timeout. */
     ONE_CALL,

@@ -3,8 +3,8 @@ package dev.pharos.client.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.internal.CallbackDispatcher;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.metrics.ClientMetrics;
+import dev.pharos.client.model.Subscription;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
-import dev.pharos.client.Requests;
 import dev.pharos.client.Credentials;
+import dev.pharos.client.Requests;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;

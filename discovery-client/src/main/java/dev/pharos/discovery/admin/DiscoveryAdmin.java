@@ -9,6 +9,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.Leases;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
@@ -32,6 +33,8 @@ public final class DiscoveryAdmin {
     private final Leases leases;
     private final DiscoveryKeys keys;
 
+    /** @hidden */
+    @Internal
     public DiscoveryAdmin(Kv kv, Leases leases, DiscoveryKeys keys) {
         this.kv = kv;
         this.leases = leases;

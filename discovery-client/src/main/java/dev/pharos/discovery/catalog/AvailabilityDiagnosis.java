@@ -2,14 +2,14 @@ package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.discovery.internal.RegistryAccess;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
-import dev.pharos.discovery.internal.RegistryAccess;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.pharos.discovery.catalog;
 
+import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,11 +1,17 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.discovery.internal.InstanceCodec;
-
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.internal.InstanceCodec;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.recipes.cache.CacheUpdate;
+import dev.pharos.recipes.cache.CacheUpdate.KeyDifference;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.cache.PrefixCache.InitialState;
+import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
@@ -13,12 +19,6 @@ import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.recipes.cache.CacheUpdate;
-import dev.pharos.recipes.cache.CacheUpdate.KeyDifference;
-import dev.pharos.recipes.cache.PrefixCache;
-import dev.pharos.recipes.cache.PrefixCache.InitialState;
-import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +118,12 @@ public final class ServiceCatalog implements AutoCloseable {
         return new ServiceCatalog(client, cache, new KeySpace(prefix, keys, InstanceCodec.of(keys)), options);
     }
 
-    /** Opens a catalog of instances in another format. Doesn't block; see {@link #ready}. */
+    /**
+     * Opens a catalog of instances in another format. Doesn't block; see {@link #ready}.
+     *
+     * @hidden
+     */
+    @Internal
     public static ServiceCatalog open(
             Client client, InstanceCodec instanceCodec, String prefix, SelfPreservationOptions options) {
         return new ServiceCatalog(

@@ -1,11 +1,8 @@
 package dev.pharos.discovery.catalog;
 
-import dev.pharos.discovery.internal.ConsumerAckWriter;
-
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
-import dev.pharos.discovery.model.DiscoveryException;
-import dev.pharos.discovery.model.DiscoveryException.Reason;
+import dev.pharos.discovery.internal.ConsumerAckWriter;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
@@ -13,8 +10,11 @@ import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.metrics.ServiceStats;
+import dev.pharos.discovery.model.DiscoveryException;
+import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
@@ -49,7 +49,9 @@ public final class ServiceView implements AutoCloseable {
      *
      * @param catalog of this service alone; closed with this view
      * @param ackWriter acknowledges draining instances, if this consumer is to do so
+     * @hidden
      */
+    @Internal
     public ServiceView(
             String name,
             ServiceCatalog catalog,

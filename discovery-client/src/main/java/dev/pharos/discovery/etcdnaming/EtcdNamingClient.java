@@ -7,6 +7,7 @@ import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
+import dev.pharos.wire.Internal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,12 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     private final DiscoveryMetrics metrics;
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
 
-    /** Creates a client on top of an etcd client, which stays open when this one is closed. */
+    /**
+     * Creates a client on top of an etcd client, which stays open when this one is closed.
+     *
+     * @hidden
+     */
+    @Internal
     public EtcdNamingClient(
             Client client,
             SelfPreservationOptions selfPreservation,

@@ -1,5 +1,6 @@
 package dev.pharos.discovery.grpc;
 
+import dev.pharos.wire.Internal;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 
@@ -10,7 +11,10 @@ import io.grpc.LoadBalancerProvider;
  *
  * <p>gRPC marks the classes for load-balancing policies as experimental, so an upgrade of gRPC may require one of
  * Pharos.
+ *
+ * @hidden
  */
+@Internal
 public final class PharosLoadBalancerProvider extends LoadBalancerProvider {
     public static final String NAME = "pharos";
 

@@ -1,7 +1,6 @@
 package dev.pharos.discovery.internal;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
-
 import dev.pharos.wire.value.Bytes;
 
 /**

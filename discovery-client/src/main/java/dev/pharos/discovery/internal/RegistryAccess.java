@@ -1,7 +1,5 @@
 package dev.pharos.discovery.internal;
 
-import dev.pharos.discovery.model.DiscoveryException;
-
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
@@ -9,6 +7,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.wire.internal.CompletionCause;
 import io.grpc.Status;

@@ -1,8 +1,8 @@
 package dev.pharos.discovery.loadbalancer;
 
 import dev.pharos.discovery.metrics.DiscoveryMeter;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

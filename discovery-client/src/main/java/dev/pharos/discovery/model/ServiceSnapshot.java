@@ -3,7 +3,6 @@ package dev.pharos.discovery.model;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,29 +2,30 @@ package dev.pharos.discovery.registration;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
-import dev.pharos.discovery.model.DiscoveryException;
-import dev.pharos.discovery.model.DiscoveryException.Reason;
-import dev.pharos.discovery.internal.RegistryAccess;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.HealthPublisher;
+import dev.pharos.discovery.internal.RegistryAccess;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.discovery.model.DiscoveryException;
+import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.registration.AddressDetector.DetectedAddress;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.PersistentKeyState;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,7 +120,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      * completes when consumers see the instance.
      *
      * @param metrics receives each change of the state
+     * @hidden
      */
+    @Internal
     public static Registration start(
             Client client, DiscoveryKeys keys, RegistrationRequest request, DiscoveryMetrics metrics) {
         AddressDetector detector = AddressDetector.of(client.endpoints());

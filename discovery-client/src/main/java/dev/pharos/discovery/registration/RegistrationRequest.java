@@ -1,11 +1,11 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.discovery.health.HealthCheck;
+import dev.pharos.discovery.registration.RegistrationOptions.IdConflictPolicy;
+import dev.pharos.discovery.registration.RegistrationOptions.MissingPortPolicy;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.discovery.registration.RegistrationOptions.IdConflictPolicy;
-import dev.pharos.discovery.registration.RegistrationOptions.MissingPortPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@ package dev.pharos.discovery.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;

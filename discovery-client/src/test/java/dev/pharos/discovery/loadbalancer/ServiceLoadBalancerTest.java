@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import dev.pharos.discovery.TestInstances;
 import dev.pharos.discovery.model.InstanceFilters;
+import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

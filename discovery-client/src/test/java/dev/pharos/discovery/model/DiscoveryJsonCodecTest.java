@@ -1,5 +1,8 @@
 package dev.pharos.discovery.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceOverride;
@@ -7,10 +10,6 @@ import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.pharos.wire.value.Bytes;
 import java.time.Instant;
 import java.util.LinkedHashMap;

@@ -1,10 +1,9 @@
 package dev.pharos.discovery.model;
 
-import dev.pharos.wire.registry.DiscoveryKeys;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.value.Bytes;

@@ -1,15 +1,15 @@
 package dev.pharos.haproxy.command;
-import picocli.CommandLine.Mixin;
-import dev.pharos.client.internal.program.ConnectionMixin;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.internal.program.ConnectionMixin;
 import dev.pharos.haproxy.render.TemplateRenderer;
 import dev.pharos.haproxy.sync.SyncPipeline;
 import dev.pharos.haproxy.sync.SyncTarget;
 import java.time.Duration;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of all commands. */
@@ -17,7 +17,7 @@ final class CommonOptions {
     private static final Duration SYNC_MEMBERS = Duration.ofSeconds(30);
 
     @Mixin
-final ConnectionMixin connection = new ConnectionMixin(ConnectionFlags.ALL);
+    final ConnectionMixin connection = new ConnectionMixin(ConnectionFlags.ALL);
 
     @ArgGroup(validate = false, heading = "%nThe registry:%n")
     RegistryOptions registry = new RegistryOptions();
@@ -36,8 +36,8 @@ final ConnectionMixin connection = new ConnectionMixin(ConnectionFlags.ALL);
     Duration timeout = Duration.ofSeconds(30);
 
     Client connect() {
-ClientBuilder builder = connection.values().builder();
-return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
+        ClientBuilder builder = connection.values().builder();
+        return (registry.clusterPort == null ? builder : builder.autoSyncInterval(SYNC_MEMBERS)).build();
     }
 
     TemplateRenderer renderer() {

@@ -1,9 +1,6 @@
 package dev.pharos.haproxy.command;
 
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;
@@ -11,6 +8,9 @@ import dev.pharos.haproxy.files.LineDiff;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.status.StatusReport;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

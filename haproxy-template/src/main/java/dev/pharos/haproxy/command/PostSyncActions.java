@@ -1,6 +1,6 @@
 package dev.pharos.haproxy.command;
-import dev.pharos.client.internal.program.Systemd;
 
+import dev.pharos.client.internal.program.Systemd;
 import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.sync.SyncStatus.LastChange;

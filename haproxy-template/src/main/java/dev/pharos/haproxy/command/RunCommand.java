@@ -1,7 +1,7 @@
 package dev.pharos.haproxy.command;
-import dev.pharos.client.internal.program.HttpService;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.LineDiff;
@@ -10,8 +10,8 @@ import dev.pharos.haproxy.files.StateFolder;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.LiveRegistrySource;
 import dev.pharos.haproxy.status.GenerationPublisher;
-import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.status.StatusPages;
+import dev.pharos.haproxy.status.StatusReport;
 import dev.pharos.haproxy.sync.Debouncer;
 import dev.pharos.haproxy.sync.SyncLoop;
 import dev.pharos.haproxy.sync.SyncPipeline;
@@ -174,7 +174,9 @@ final class RunCommand implements Callable<Integer> {
                 publisher.ifPresent(present -> present.publish(reports.get()));
             };
             try {
-                serve(new SyncLoop(debouncer, synchronizer, pipeline.budget(), afterRound), new StatusPages(reports, syncStatus.metrics()));
+                serve(
+                        new SyncLoop(debouncer, synchronizer, pipeline.budget(), afterRound),
+                        new StatusPages(reports, syncStatus.metrics()));
             } finally {
                 publisher.ifPresent(GenerationPublisher::close);
             }
@@ -202,8 +204,7 @@ final class RunCommand implements Callable<Integer> {
 
     /** Runs the loop until this thread is interrupted. */
     private void serve(SyncLoop loop, StatusPages pages) throws IOException {
-        Optional<HttpService> server =
-                status == null ? Optional.empty() : Optional.of(pages.serve(address(status)));
+        Optional<HttpService> server = status == null ? Optional.empty() : Optional.of(pages.serve(address(status)));
         try {
             loop.run();
         } catch (InterruptedException stopped) {

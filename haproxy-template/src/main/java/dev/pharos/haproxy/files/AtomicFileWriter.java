@@ -1,10 +1,9 @@
 package dev.pharos.haproxy.files;
-import dev.pharos.wire.internal.DurableFiles;
 
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -113,7 +112,7 @@ public final class AtomicFileWriter {
             DurableFiles.rename(aside, place);
         } catch (ClosedByInterruptException stopped) {
             LOG.log(System.Logger.Level.DEBUG, "{0} is on disk a little later", place);
-} catch (FileSystemException refused) {
+        } catch (FileSystemException refused) {
             if (!Files.exists(place)) {
                 throw refused;
             }

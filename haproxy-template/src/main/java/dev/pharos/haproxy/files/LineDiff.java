@@ -2,8 +2,8 @@ package dev.pharos.haproxy.files;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
-import com.github.difflib.patch.Patch;
 import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.Patch;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,7 +30,10 @@ public final class LineDiff {
 
     /** Returns a unified diff without its heading; empty if the texts have the same lines. */
     public static List<String> show(String before, String after) {
-        return UnifiedDiffUtils.generateUnifiedDiff("", "", before.lines().toList(), compare(before, after), CONTEXT).stream().skip(2).toList();
+        return UnifiedDiffUtils.generateUnifiedDiff("", "", before.lines().toList(), compare(before, after), CONTEXT)
+                .stream()
+                .skip(2)
+                .toList();
     }
 
     private static Patch<String> compare(String before, String after) {

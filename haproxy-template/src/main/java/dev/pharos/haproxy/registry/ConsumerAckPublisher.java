@@ -2,12 +2,12 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.Client;
 import dev.pharos.discovery.internal.ConsumerAck;
-import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

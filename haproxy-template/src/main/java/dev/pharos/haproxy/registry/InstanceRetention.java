@@ -1,10 +1,10 @@
 package dev.pharos.haproxy.registry;
 
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;

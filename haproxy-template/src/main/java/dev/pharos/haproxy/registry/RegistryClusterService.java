@@ -2,11 +2,11 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.Endpoint.Scheme;
+import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.discovery.model.ServiceSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.pharos.haproxy.render;
 
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.SettingTypes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -20,7 +20,6 @@ import java.util.Optional;
  * @param runsFor the time since the program was started, which may be shorter
  */
 public record StatusReport(Instant at, State state, Duration registryAge, Duration runsFor) {
-    
 
     /** If the registry is reachable, there is news from it at least every 30 seconds. */
     private static final Duration SILENCE = Duration.ofMinutes(1);

@@ -1,24 +1,25 @@
 package dev.pharos.haproxy.sync;
-import java.util.Locale;
-import java.util.function.Function;
+
 import com.codahale.metrics.Counter;
 import dev.pharos.client.internal.program.ProgramMetrics;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** The status of the synchronization: counters, the last change, and current problems. Thread-safe. */
 public final class SyncStatus {
     private final ProgramMetrics metrics = new ProgramMetrics("haproxy_template_");
-private final Function<String, Counter> counters = metrics.counters("events_total", "Rounds, by what happened in them.", "event");
+    private final Function<String, Counter> counters =
+            metrics.counters("events_total", "Rounds, by what happened in them.", "event");
     private Optional<LastChange> last = Optional.empty();
     private Optional<Problem> trouble = Optional.empty();
     private Set<String> heldSettings = Set.of();

@@ -13,5 +13,4 @@ final class LineDiffTest {
         assertThat(LineDiff.show("a\n", "a\n")).isEmpty();
         assertThat(LineDiff.added("a\nc\n", "a\nb\nc\n")).containsExactly(new Line(2, "b"));
     }
-
 }

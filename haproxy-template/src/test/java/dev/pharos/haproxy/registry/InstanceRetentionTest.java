@@ -4,9 +4,9 @@ import static dev.pharos.haproxy.TestSnapshots.instance;
 import static dev.pharos.haproxy.TestSnapshots.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.TestSnapshots;
+import dev.pharos.wire.registry.InstanceStatus;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.HaproxyProgram;
 import dev.pharos.haproxy.config.Bind;
@@ -19,6 +17,8 @@ import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;

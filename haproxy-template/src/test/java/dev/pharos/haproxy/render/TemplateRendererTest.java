@@ -6,13 +6,13 @@ import static dev.pharos.haproxy.TestSnapshots.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.registry.PlainKey;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

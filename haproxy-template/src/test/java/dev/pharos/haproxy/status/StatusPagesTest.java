@@ -1,20 +1,21 @@
 package dev.pharos.haproxy.status;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.net.InetSocketAddress;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.net.InetAddress;
-import dev.pharos.haproxy.sync.SyncStatus;
-import java.time.Instant;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pharos.client.internal.program.HttpService;
-import java.util.List;
+import dev.pharos.haproxy.sync.SyncStatus;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class StatusPagesTest {
     @ParameterizedTest
@@ -29,7 +30,13 @@ final class StatusPagesTest {
     void metrics_have_help_and_no_value_before_there_is_one() throws IOException {
         try (HttpService server = serve()) {
             assertThat(get(server, "/metrics", "Host: localhost").lines())
-                    .contains("# HELP haproxy_template_pinned 1 after a rollback.", "# TYPE haproxy_template_pinned gauge", "haproxy_template_pinned 0", "# TYPE haproxy_template_events_total counter", "haproxy_template_events_total{event=\"failed\"} 0", "haproxy_template_registry_age_seconds 1.5")
+                    .contains(
+                            "# HELP haproxy_template_pinned 1 after a rollback.",
+                            "# TYPE haproxy_template_pinned gauge",
+                            "haproxy_template_pinned 0",
+                            "# TYPE haproxy_template_events_total counter",
+                            "haproxy_template_events_total{event=\"failed\"} 0",
+                            "haproxy_template_registry_age_seconds 1.5")
                     .noneMatch(line -> line.startsWith("haproxy_template_generation"));
         }
     }
@@ -53,7 +60,8 @@ final class StatusPagesTest {
     private static HttpService serve() throws IOException {
         SyncStatus status = new SyncStatus();
         StatusReport report = new StatusReport(Instant.now(), status.state(), Duration.ofMillis(1500), Duration.ZERO);
-        return new StatusPages(() -> report, status.metrics()).serve(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return new StatusPages(() -> report, status.metrics())
+                .serve(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     private static Socket connect(HttpService server) throws IOException {
@@ -64,7 +72,8 @@ final class StatusPagesTest {
 
     private static String get(HttpService server, String path, String headers) throws IOException {
         try (Socket socket = connect(server)) {
-            socket.getOutputStream().write(("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream()
+                    .write(("GET " + path + " HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.datadir;
-import dev.pharos.wire.internal.DurableFiles;
 
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ public final class DurableDirectories {
     static void move(Path from, Path to) {
         try {
             DurableFiles.rename(from, to);
-} catch (IOException failed) {
+        } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
     }

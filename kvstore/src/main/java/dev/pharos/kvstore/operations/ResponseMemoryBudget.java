@@ -1,10 +1,10 @@
 package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.error.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 /**

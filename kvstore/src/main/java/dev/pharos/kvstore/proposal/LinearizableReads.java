@@ -7,8 +7,8 @@ import dev.pharos.raft.error.NotLeaderException;
 import dev.pharos.raft.model.MemberSet;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.node.RaftNode;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

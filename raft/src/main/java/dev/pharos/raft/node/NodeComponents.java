@@ -35,7 +35,7 @@ final class NodeComponents<R> {
                 setup.storage.openEntryReader(),
                 setup.raftOptions.flow().maxMessageBytes(),
                 (readRequest, entries) -> mailbox.put(loop -> loop.core().entriesRead(readRequest, entries)));
-        SnapshotCoordinator keeper = new SnapshotCoordinator(
+        SnapshotCoordinator snapshots = new SnapshotCoordinator(
                 options.snapshots(),
                 files,
                 log,
@@ -46,16 +46,10 @@ final class NodeComponents<R> {
                 setup.machine,
                 start,
                 proposals,
-                keeper,
+                snapshots,
                 new Applier.Reports(appliedSinkInto(mailbox), setup.instrumentation));
-        int electionTicks = setup.raftOptions.timing().electionTicks();
-        int retryTicks = Math.max(1, electionTicks / 2);
         this.loop = new RaftLoop<>(
-                core(setup, recovered, start),
-                mailbox,
-                new RaftLoop.Outlets(setup.transport, log, reader, applier, keeper),
-                new RaftLoop.Waiting<>(proposals, new PendingReads(setup.random.nextLong(), options, retryTicks)),
-                new RaftLoop.Setting(options, electionTicks, setup.instrumentation.observer(), setup.tickClock()));
+                setup, core(setup, recovered, start), mailbox, log, reader, applier, snapshots, proposals);
     }
 
     /**

@@ -36,40 +36,45 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private static final int MAX_AT_ONCE = 1024;
     private static final int MAX_TICKS_AT_ONCE = 1_000_000;
 
-    /** The components that receive work from the loop. */
-    record Outlets(
-            Transport transport, LogWriter log, LogReader reader, Applier<?> applier, SnapshotCoordinator keeper) {}
-
-    /** The callers that wait for results. */
-    record Waiting<R>(PendingProposals<R> proposals, PendingReads reads) {}
-
-    /**
-     * The configuration of the loop. The clock returns the number of ticks since some moment, even if the loop was
-     * paused.
-     */
-    record Setting(NodeOptions options, int electionTicks, RaftObserver observer, LongSupplier tickClock) {}
-
     private final RaftCore core;
-    private final Outlets outlets;
+    private final Transport transport;
+    private final LogWriter log;
+    private final LogReader reader;
+    private final Applier<?> applier;
+    private final SnapshotCoordinator snapshots;
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
     private final RaftObserver observer;
+    /** Returns the number of ticks since some moment, even if the loop was paused. */
     private final LongSupplier tickClock;
+
     private final long maxUnappliedEntries;
     private final int electionTicks;
     private long nowTick;
     private volatile RaftStatus status;
 
-    RaftLoop(RaftCore core, Mailbox<LoopInput<R>> mailbox, Outlets outlets, Waiting<R> waiting, Setting setting) {
+    RaftLoop(
+            RaftNodeBuilder<R> setup,
+            RaftCore core,
+            Mailbox<LoopInput<R>> mailbox,
+            LogWriter log,
+            LogReader reader,
+            Applier<?> applier,
+            SnapshotCoordinator snapshots,
+            PendingProposals<R> proposals) {
         super("the raft loop", mailbox, MAX_AT_ONCE);
         this.core = core;
-        this.outlets = outlets;
-        this.proposals = waiting.proposals();
-        this.reads = waiting.reads();
-        this.observer = setting.observer();
-        this.tickClock = setting.tickClock();
-        this.maxUnappliedEntries = setting.options().maxUnappliedEntries();
-        this.electionTicks = setting.electionTicks();
+        this.transport = setup.transport;
+        this.log = log;
+        this.reader = reader;
+        this.applier = applier;
+        this.snapshots = snapshots;
+        this.proposals = proposals;
+        this.electionTicks = setup.raftOptions.timing().electionTicks();
+        this.reads = new PendingReads(setup.random.nextLong(), setup.nodeOptions, Math.max(1, electionTicks / 2));
+        this.observer = setup.instrumentation.observer();
+        this.tickClock = setup.tickClock();
+        this.maxUnappliedEntries = setup.nodeOptions.maxUnappliedEntries();
         this.nowTick = tickClock.getAsLong();
         this.status = core.status();
     }
@@ -93,17 +98,17 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         }
         reads.ask(core, nowTick);
         processReady(core.ready());
-        outlets.log().keepFrom(core.neededFrom());
+        log.keepFrom(core.neededFrom());
         status = core.status();
     }
 
     private void processReady(Ready ready) {
         ready.sendNow().forEach(this::send);
-        ready.write().ifPresent(outlets.log()::persist);
-        ready.recalls().forEach(outlets.reader()::read);
-        ready.restore().ifPresent(outlets.applier()::restore);
+        ready.write().ifPresent(log::persist);
+        ready.recalls().forEach(reader::read);
+        ready.restore().ifPresent(applier::restore);
         if (!ready.committed().isEmpty()) {
-            outlets.applier().apply(ready.committed());
+            applier.apply(ready.committed());
         }
         ready.reads().forEach(grant -> reads.grant(grant.context(), grant.index()));
         ready.events().forEach(this::publishEvent);
@@ -112,9 +117,9 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
 
     private void send(RaftMessage message) {
         if (message instanceof InstallSnapshot install) {
-            outlets.keeper().send(install, outlets.transport(), deliveryTo(install.to()));
+            snapshots.send(install, transport, deliveryTo(install.to()));
         } else {
-            outlets.transport().send(message);
+            transport.send(message);
         }
     }
 
@@ -136,7 +141,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         if (event instanceof RoleTaken) {
             reads.leaderChanged();
         } else if (event instanceof SnapshotOutdated) {
-            outlets.applier().takeSnapshot();
+            applier.takeSnapshot();
         }
         observer.onEvent(event);
     }

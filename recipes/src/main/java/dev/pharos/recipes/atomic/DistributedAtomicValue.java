@@ -1,16 +1,16 @@
 package dev.pharos.recipes.atomic;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.internal.retry.Timeouts;
-import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;

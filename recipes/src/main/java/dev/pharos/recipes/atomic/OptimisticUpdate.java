@@ -1,8 +1,8 @@
 package dev.pharos.recipes.atomic;
 
+import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.atomic.OptimisticKey.ReadValue;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
-import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.pharos.recipes.barrier;
 
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
@@ -10,6 +9,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.barrier;
 
+import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;

@@ -1,9 +1,9 @@
 package dev.pharos.recipes.cache;
-import dev.pharos.wire.internal.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

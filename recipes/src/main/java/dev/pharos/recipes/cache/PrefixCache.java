@@ -2,9 +2,9 @@ package dev.pharos.recipes.cache;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchListener;

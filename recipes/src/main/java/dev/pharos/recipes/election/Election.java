@@ -1,11 +1,11 @@
 package dev.pharos.recipes.election;
 
+import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.internal.DurationText;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.HeadPosition;

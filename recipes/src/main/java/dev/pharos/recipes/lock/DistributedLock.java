@@ -1,9 +1,9 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.session.Session;

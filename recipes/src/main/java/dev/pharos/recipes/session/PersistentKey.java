@@ -2,12 +2,12 @@ package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;

@@ -1,11 +1,11 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;

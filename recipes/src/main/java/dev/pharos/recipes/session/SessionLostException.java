@@ -1,8 +1,8 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
 
 /** The session's lease is lost, or may be, and everything that was bound to it with it. */
 public final class SessionLostException extends RuntimeException {

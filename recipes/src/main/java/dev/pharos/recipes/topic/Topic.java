@@ -2,12 +2,12 @@ package dev.pharos.recipes.topic;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.value.Bytes;
 import java.util.Map;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
-import dev.pharos.recipes.Eventually;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestServer;
@@ -93,7 +93,7 @@ final class DistributedAtomicTest {
             counter.addAndGet(5);
             proxy.dropResponses();
             CompletableFuture<Long> result = counter.addAndGetAsync(1);
-            Eventually.await(() -> stored("n").equals("6"));
+            Await.until(() -> stored("n").equals("6"));
             DistributedAtomicLong.of(client, "n").addAndGet(1);
             proxy.heal();
             assertThat(result.join()).isEqualTo(6);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.value.KeyRange;
@@ -70,7 +70,7 @@ final class DistributedDoubleBarrierTest {
                     .skip(1)
                     .map(DistributedDoubleBarrier::enterAsync)
                     .toList();
-            Eventually.await(() -> keys() == size - 1);
+            Await.until(() -> keys() == size - 1);
             assertThat(early).noneMatch(CompletableFuture::isDone);
             group.get(0).enterAsync().join();
             joinAll(early);
@@ -78,7 +78,7 @@ final class DistributedDoubleBarrierTest {
                     .skip(1)
                     .map(DistributedDoubleBarrier::leaveAsync)
                     .toList();
-            Eventually.await(() -> keys() <= 3);
+            Await.until(() -> keys() <= 3);
             assertThat(leaving).noneMatch(CompletableFuture::isDone);
             group.get(0).leaveAsync().join();
             joinAll(leaving);
@@ -112,12 +112,12 @@ final class DistributedDoubleBarrierTest {
     void a_participant_that_gives_up_is_not_counted() throws InterruptedException {
         assertThat(participant(2).enter(SHORT)).isFalse();
         CompletableFuture<Void> cancelled = participant(2).enterAsync();
-        Eventually.await(() -> keys() == 1);
+        Await.until(() -> keys() == 1);
         cancelled.cancel(false);
-        Eventually.await(() -> keys() == 0);
+        Await.until(() -> keys() == 0);
         DistributedDoubleBarrier waiting = participant(2);
         CompletableFuture<Void> entered = waiting.enterAsync();
-        Eventually.await(() -> keys() == 1);
+        Await.until(() -> keys() == 1);
         assertThat(entered).isNotDone();
         assertThat(participant(2).enter(LONG)).isTrue();
         entered.join();
@@ -143,14 +143,14 @@ final class DistributedDoubleBarrierTest {
             assertThat(DistributedDoubleBarrier.of(other, "step", 1).enter(LONG))
                     .isTrue();
         }
-        Eventually.await(() -> keys() == 1);
+        Await.until(() -> keys() == 1);
         assertThat(participant(1).enter(LONG)).isTrue();
     }
 
     @Test
     void entering_fails_when_the_session_is_lost() {
         CompletableFuture<Void> entered = participant(2).enterAsync();
-        Eventually.await(() -> keys() == 1);
+        Await.until(() -> keys() == 1);
         client.leases().revoke(session.lease().id());
         assertThatThrownBy(entered::join).hasCauseInstanceOf(SessionLostException.class);
     }
@@ -170,7 +170,7 @@ final class DistributedDoubleBarrierTest {
     void a_go_program_can_take_part() throws InterruptedException {
         DistributedDoubleBarrier java = participant(2);
         CompletableFuture<Void> entered = java.enterAsync();
-        Eventually.await(() -> keys() == 1);
+        Await.until(() -> keys() == 1);
         client.kv().put("step/waiters/1755000000000000000", "");
         assertThat(client.kv().get(Get.prefix("step/waiters").countOnly()).count())
                 .isEqualTo(2);

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
-import dev.pharos.client.rpc.ResponseStream;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.rpc.ElectionRpc;
-import dev.pharos.recipes.Eventually;
+import dev.pharos.client.rpc.ResponseStream;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
@@ -63,7 +63,7 @@ final class ElectionTest {
     }
 
     private void awaitCandidates(int count) {
-        Eventually.await(() -> election.candidates().size() == count);
+        Await.until(() -> election.candidates().size() == count);
     }
 
     private List<String> values() {

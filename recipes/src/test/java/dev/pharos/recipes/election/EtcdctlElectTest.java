@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.client.Client;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,10 +44,10 @@ final class EtcdctlElectTest {
             Process listener = elect(cluster.endpoint(), "--listen");
             Process candidate = elect(cluster.endpoint(), "go");
             try (BufferedReader output = listener.inputReader(UTF_8)) {
-                Eventually.await(() -> election.leader().isPresent());
+                Await.until(() -> election.leader().isPresent());
                 assertThat(election.leader().orElseThrow().value()).isEqualTo("go");
                 CompletableFuture<Leadership> ours = election.campaignAsync("java");
-                Eventually.await(() -> election.candidates().size() == 2);
+                Await.until(() -> election.candidates().size() == 2);
                 assertThat(ours).isNotDone();
                 assertThat(output.readLine()).startsWith("door/");
                 assertThat(output.readLine()).isEqualTo("go");

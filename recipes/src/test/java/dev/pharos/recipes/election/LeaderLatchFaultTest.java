@@ -7,11 +7,11 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +118,7 @@ final class LeaderLatchFaultTest {
     /** Waits for a leader with a greater term than this. */
     private CurrentLeader leaderAfter(long term) {
         List<CurrentLeader> found = new ArrayList<>();
-        Eventually.await(() -> {
+        Await.until(() -> {
             for (TestCandidate candidate : candidates) {
                 candidate
                         .latch
@@ -178,7 +178,7 @@ final class LeaderLatchFaultTest {
             inject(fault);
         }
         long last = leaderAfter(0).leadership().term();
-        Eventually.await(() -> writers.contains(last));
+        Await.until(() -> writers.contains(last));
         watcher.close();
         assertThat(violations).isEmpty();
         assertThat(writers).isSorted();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.election.LeaderLatch.CloseMode;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +72,7 @@ final class LeaderLatchTest {
     }
 
     private void awaitCandidates(Session session, int count) {
-        Eventually.await(() -> Election.of(session, "leader").candidates().size() == count);
+        Await.until(() -> Election.of(session, "leader").candidates().size() == count);
     }
 
     private void assertEvents(String... expected) throws InterruptedException {

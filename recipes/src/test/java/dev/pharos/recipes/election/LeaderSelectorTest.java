@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
@@ -43,7 +43,7 @@ final class LeaderSelectorTest {
     }
 
     private void awaitCandidates(int count) {
-        Eventually.await(() -> election.candidates().size() == count);
+        Await.until(() -> election.candidates().size() == count);
     }
 
     private void assertEvents(String... expected) throws InterruptedException {
@@ -117,7 +117,7 @@ final class LeaderSelectorTest {
             first.start();
             assertEvents("a", "a");
             second.start();
-            Eventually.await(() -> events.contains("b"));
+            Await.until(() -> events.contains("b"));
         }
         awaitCandidates(0);
     }

@@ -2,9 +2,9 @@ package dev.pharos.recipes.faults;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class FaultInjectionRun implements AutoCloseable {
                 workers.stream().collect(Collectors.toMap(Function.identity(), WorkloadThread::successes));
         for (WorkloadThread worker : workers) {
             try {
-                Eventually.await(() -> worker.successes() > before.get(worker));
+                Await.until(() -> worker.successes() > before.get(worker));
             } catch (AssertionError stuck) {
                 throw new AssertionError(worker.getName() + " makes no progress", stuck);
             }
@@ -129,7 +129,7 @@ final class FaultInjectionRun implements AutoCloseable {
             case PROGRAM_IS_PARTITIONED -> {
                 KeepAliveLease lease = program.session().leaseAsync().join();
                 program.proxies().forEach(FaultInjectingProxy::dropRequests);
-                Eventually.await(() -> client.leases().find(lease.id()).isEmpty());
+                Await.until(() -> client.leases().find(lease.id()).isEmpty());
                 compact();
                 program.proxies().forEach(FaultInjectingProxy::heal);
             }

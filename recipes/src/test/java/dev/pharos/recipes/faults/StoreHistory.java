@@ -8,7 +8,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.recipes.Eventually;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class StoreHistory implements WatchListener, AutoCloseable {
     }
 
     void awaitRevision(long target) {
-        Eventually.await(() -> {
+        Await.until(() -> {
             if (end.get() != null) {
                 throw new AssertionError("the history has a gap", end.get());
             }

@@ -1,8 +1,8 @@
 package dev.pharos.recipes.faults;
 
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.recipes.lock.LockLostException;
 import dev.pharos.recipes.WriteConflictException;
+import dev.pharos.recipes.lock.LockLostException;
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;

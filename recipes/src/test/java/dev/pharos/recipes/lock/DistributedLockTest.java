@@ -9,10 +9,10 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.lease.KeepAliveLease;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.PrefixKeys;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
@@ -154,7 +154,7 @@ final class DistributedLockTest {
         assertThat(sessionless.tryAcquire()).isEmpty();
         handle.close();
         lock.tryAcquire().orElseThrow().close();
-        Eventually.await(() -> client.leases().find(lease).isEmpty());
+        Await.until(() -> client.leases().find(lease).isEmpty());
         sessionless.tryAcquire().orElseThrow().close();
     }
 
@@ -170,7 +170,7 @@ final class DistributedLockTest {
                     .orElseThrow()
                     .lease();
             waiting.cancel(false);
-            Eventually.await(() -> client.leases().find(lease).isEmpty());
+            Await.until(() -> client.leases().find(lease).isEmpty());
             assertThat(DistributedLock.of(client, "lock").tryAcquire(SHORT)).isEmpty();
         }
     }

@@ -7,8 +7,8 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
@@ -117,7 +117,7 @@ final class ClaimedItemTest {
             client.leases().revoke(victim.lease().id());
         }
         assertThat(queue.poll(Duration.ofSeconds(1))).isEmpty();
-        Eventually.await(() -> queue.deadLetters().list(10).size() == 1);
+        Await.until(() -> queue.deadLetters().list(10).size() == 1);
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class WorkQueueTest {
         List<String> all = IntStream.range(0, 40).mapToObj(Integer::toString).toList();
         all.forEach(queue::add);
         assertThat(takeAll()).isEqualTo(all);
-        Eventually.await(() -> client.kv().get(Get.prefix(name + "/")).keyValues().stream()
+        Await.until(() -> client.kv().get(Get.prefix(name + "/")).keyValues().stream()
                 .allMatch(pair -> pair.key().toUtf8().startsWith(name + "/a/")));
     }
 

@@ -7,8 +7,8 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.DelayingProxy;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,7 +156,7 @@ final class PersistentKeyTest {
             key.whenPresent().join();
             proxy.deliverRequests();
             client.kv().put("after", "it");
-            Eventually.await(() -> stored().value().equals(Bytes.fromUtf8("3")));
+            Await.until(() -> stored().value().equals(Bytes.fromUtf8("3")));
         }
     }
 
@@ -177,7 +177,7 @@ final class PersistentKeyTest {
         PersistentKey key = PersistentKey.start(other, "a", "1");
         key.whenPresent().join();
         other.close();
-        Eventually.await(() -> key.whenPresent().isCompletedExceptionally());
+        Await.until(() -> key.whenPresent().isCompletedExceptionally());
         assertThatThrownBy(key.whenPresent()::join).hasCauseInstanceOf(SessionLostException.class);
         key.close();
     }

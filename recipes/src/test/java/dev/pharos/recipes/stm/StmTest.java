@@ -7,8 +7,8 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.model.CallOutcomeUnknownException;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.recipes.WriteConflictException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestServer;
@@ -223,7 +223,7 @@ final class StmTest {
                 proxy.dropResponses();
                 return runs.incrementAndGet();
             });
-            Eventually.await(() -> stored("a").equals(Optional.of("1!")));
+            Await.until(() -> stored("a").equals(Optional.of("1!")));
             proxy.heal();
             assertThat(result.join()).isEqualTo(1);
             assertThat(stored("a")).contains("1!");
@@ -240,7 +240,7 @@ final class StmTest {
                 proxy.dropResponses();
                 return true;
             });
-            Eventually.await(() -> stored("c").isPresent());
+            Await.until(() -> stored("c").isPresent());
             proxy.heal();
             assertThatThrownBy(result::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
         }

@@ -3,8 +3,8 @@ package dev.pharos.recipes.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.session.Session;

@@ -1,8 +1,8 @@
 package dev.pharos.server.network;
 
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import io.grpc.ForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;

@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Hashes and defragments the current backend, which changes when a snapshot is installed. Thread-safe. */
-public final class BackendMaintenance implements StoreMaintenance {
+final class BackendMaintenance implements StoreMaintenance {
     private final ActiveStore store;
     private final AtomicReference<@Nullable CompletableFuture<Void>> rewriting = new AtomicReference<>();
 
-    public BackendMaintenance(ActiveStore store) {
+    BackendMaintenance(ActiveStore store) {
         this.store = store;
     }
 

@@ -18,8 +18,8 @@ import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.server.api.locks.LocalKvClient;
-import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * Calls this member's operations directly, for the lock and election services in the same process. Reads and events are
  * authorized when their result is there, writes when they are applied. Thread-safe.
  */
-public final class InProcessKvClient implements LocalKvClient {
+final class InProcessKvClient implements LocalKvClient {
     private final KvOperations kv;
     private final LeaseOperations leases;
     private final WatchHub hub;
@@ -47,8 +47,7 @@ public final class InProcessKvClient implements LocalKvClient {
     private final Account memory;
 
     /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
-    public InProcessKvClient(
-            KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials, Account memory) {
+    InProcessKvClient(KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials, Account memory) {
         this.memory = memory;
         this.caller = fixUser(credentials, kv.member().auth());
         this.kv = kv.onBehalfOf(caller, memory.tenant());

@@ -2,17 +2,17 @@ package dev.pharos.server.process;
 
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.server.api.http.HttpAccessPolicy;
-import dev.pharos.server.network.http.HttpConnection;
-import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.network.ConnectionLimit;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.ListenOptions;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.ListenerProtocols;
-import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.server.network.http.HttpConnection;
+import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveBudget;
-import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.network.tls.TlsContext;
+import dev.pharos.server.observation.log.ServerLog;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.pharos.server.process;
 
 import dev.pharos.kvstore.operations.LeaderClient;
 import dev.pharos.kvstore.operations.PeerReachability;
-import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
+import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.internal.budget.FairBudget;
 
 /**

@@ -1,15 +1,15 @@
 package dev.pharos.server.process;
 
-import dev.pharos.server.config.HttpOptions.MetricsDetail;
-import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
+import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
+import dev.pharos.server.config.HttpOptions.MetricsDetail;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.ResponseLimits;
-import dev.pharos.server.observation.metrics.ServerMetrics;
+import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.limits.ReceiveBudget;
-import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
+import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.warmup.StubServices;
 import dev.pharos.server.process.warmup.WarmUpTarget;
 import dev.pharos.wire.internal.budget.FairExecutor;

@@ -1,6 +1,4 @@
 package dev.pharos.server.security;
-import java.net.InetSocketAddress;
-import io.netty.util.NetUtil;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.apply.AppliedResult;
@@ -13,13 +11,13 @@ import dev.pharos.server.config.SecurityOptions;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.TokenOptions;
 import dev.pharos.server.network.http.HttpServerExchange;
+import dev.pharos.server.network.tls.CertificateNames;
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.server.network.tls.CertificateNames;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
@@ -29,6 +27,8 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Clock;
 import java.util.Base64;
@@ -256,5 +256,4 @@ public final class Authenticator implements AutoCloseable {
     public static String addressText(@Nullable SocketAddress remote) {
         return remote instanceof InetSocketAddress tcp ? NetUtil.toAddressString(tcp.getAddress()) : "local";
     }
-
 }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
-import dev.pharos.server.Await;
 import dev.pharos.server.RecordingStreamObserver;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
+import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
-import dev.pharos.server.config.resources.ResourceCloser;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.InputStream;

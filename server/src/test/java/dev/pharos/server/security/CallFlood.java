@@ -3,8 +3,8 @@ package dev.pharos.server.security;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.Message;
-import dev.pharos.server.Await;
 import dev.pharos.server.chaos.WireBytes;
+import dev.pharos.testkit.await.Await;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

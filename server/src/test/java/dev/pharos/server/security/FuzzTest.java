@@ -3,8 +3,8 @@ package dev.pharos.server.security;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.api.v2.V2Client;
+import dev.pharos.server.blackbox.Connection;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.net.Socket;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
-import dev.pharos.server.Await;
-import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.config.resources.ResourceCloser;
+import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

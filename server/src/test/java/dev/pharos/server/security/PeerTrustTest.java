@@ -2,11 +2,11 @@ package dev.pharos.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.Await;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.api.gateway.GatewayRoutes;
 import dev.pharos.server.api.gateway.JsonGateway;
+import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import java.net.URI;
 import java.net.http.HttpClient;

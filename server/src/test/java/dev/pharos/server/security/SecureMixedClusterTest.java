@@ -3,13 +3,13 @@ package dev.pharos.server.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pharos.server.Await;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.blackbox.RealEtcd;
-import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.config.resources.ResourceCloser;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;

@@ -2,11 +2,11 @@ package dev.pharos.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.api.v2.V2Client.Events;
+import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.config.resources.ResourceCloser;
+import dev.pharos.server.embedded.LocalCluster;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pharos.server.api.v2.V2Client;
+import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
-import dev.pharos.server.api.v2.V2Client;
-import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.pharos.spring.coordination;
 
+import dev.pharos.wire.Internal;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
@@ -22,9 +23,14 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Creates the proxies for {@link PharosLocked} and {@link PharosLeaderOnly}, and checks their use at the start. */
+/**
+ * Creates the proxies for {@link PharosLocked} and {@link PharosLeaderOnly}, and checks their use at the start.
+ *
+ * @hidden
+ */
 // The base class is serializable, but a post-processor is never serialized.
 @SuppressWarnings("serial")
+@Internal
 public final class GuardedMethodPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
     private final Environment environment;
     private final ConfigurableListableBeanFactory beans;

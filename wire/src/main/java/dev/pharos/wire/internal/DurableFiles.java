@@ -1,18 +1,18 @@
 package dev.pharos.wire.internal;
 
-import java.nio.file.attribute.FileAttribute;
 import java.io.BufferedOutputStream;
-import java.nio.channels.Channels;
-import java.nio.file.StandardOpenOption;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardCopyOption;
 import java.io.File;
-import java.nio.file.Path;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Set;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Set;
 
 /** Changes files so that a crash leaves the old state or the new one. A change is on disk when its method returns. */
 public final class DurableFiles {
@@ -36,7 +36,8 @@ public final class DurableFiles {
     public static void replace(Path file, Content content, FileAttribute<?>... attributes) throws IOException {
         Path draft = file.resolveSibling("." + file.getFileName() + ".new");
         Files.deleteIfExists(draft);
-        try (FileChannel channel = FileChannel.open(draft, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+        try (FileChannel channel =
+                FileChannel.open(draft, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
             content.writeTo(out);
             out.flush();

@@ -1,7 +1,6 @@
 package dev.pharos.wire.internal;
 
 import dev.pharos.wire.error.EtcdError;
-
 import io.grpc.Status;
 import java.util.Set;
 

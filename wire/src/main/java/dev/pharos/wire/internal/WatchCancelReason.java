@@ -1,7 +1,6 @@
 package dev.pharos.wire.internal;
 
 import dev.pharos.wire.error.EtcdError;
-
 import java.util.Arrays;
 import java.util.Optional;
 

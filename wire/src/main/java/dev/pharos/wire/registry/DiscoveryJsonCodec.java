@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes the registry's values as JSON that people can read and write. Unknown fields are ignored, so that
  * newer programs can add some; missing ones have their defaults.
+ *
+ * @hidden
  */
+@Internal
 public final class DiscoveryJsonCodec {
     /** Every consumer keeps the decoded values, which can take ten times as much memory. */
     private static final int MAX_BYTES = 64 * 1024;

@@ -1,7 +1,6 @@
 package dev.pharos.wire.registry;
 
 import dev.pharos.discovery.internal.ConsumerAck;
-
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 

@@ -1,6 +1,13 @@
 package dev.pharos.wire.registry;
 
-/** Thrown if a value in the registry can't be parsed. */
+import dev.pharos.wire.Internal;
+
+/**
+ * Thrown if a value in the registry can't be parsed.
+ *
+ * @hidden
+ */
+@Internal
 public final class MalformedValueException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int MAX_CHARS = 200;

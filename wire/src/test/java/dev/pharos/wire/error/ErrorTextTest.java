@@ -1,13 +1,12 @@
 package dev.pharos.wire.error;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.wire.contract.ContractTable;
 import dev.pharos.wire.internal.GatewayHttpStatus;
 import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.internal.GrpcRefusal;
 import dev.pharos.wire.internal.WatchCancelReason;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.pharos.wire.contract.ContractTable;
 import io.grpc.Status;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

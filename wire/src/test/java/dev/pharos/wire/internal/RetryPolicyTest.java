@@ -1,9 +1,8 @@
 package dev.pharos.wire.internal;
 
-import dev.pharos.wire.error.EtcdError;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.stream.Stream;

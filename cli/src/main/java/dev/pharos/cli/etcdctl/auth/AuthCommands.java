@@ -18,12 +18,12 @@ import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 public final class AuthCommands {
     private static final String ROOT = "root";
 
-private AuthCommands() {}
+    private AuthCommands() {}
 
-/** {@code auth enable}: turns authentication on, and creates the role {@code root} if it is missing. */
-public static Command enable() {
-return Command.of(new CommandSyntax("auth enable", "", "Enables authentication"), AuthCommands::enable);
-}
+    /** {@code auth enable}: turns authentication on, and creates the role {@code root} if it is missing. */
+    public static Command enable() {
+        return Command.of(new CommandSyntax("auth enable", "", "Enables authentication"), AuthCommands::enable);
+    }
 
     private static void enable(RunningCommand command) throws InterruptedException {
         UserArguments.requireCount(0, command.positional(), "auth enable command does not accept any arguments");
@@ -65,10 +65,10 @@ return Command.of(new CommandSyntax("auth enable", "", "Enables authentication")
         RunningCommand.getResponse(auth.grantRole(grant, command.timeout()));
     }
 
-/** {@code auth disable}: turns authentication off. */
-public static Command disable() {
-return Command.of(new CommandSyntax("auth disable", "", "Disables authentication"), AuthCommands::disable);
-}
+    /** {@code auth disable}: turns authentication off. */
+    public static Command disable() {
+        return Command.of(new CommandSyntax("auth disable", "", "Disables authentication"), AuthCommands::disable);
+    }
 
     private static void disable(RunningCommand command) throws InterruptedException {
         UserArguments.requireCount(0, command.positional(), "auth disable command does not accept any arguments");
@@ -77,10 +77,10 @@ return Command.of(new CommandSyntax("auth disable", "", "Disables authentication
         command.out().line("Authentication Disabled");
     }
 
-/** {@code auth status}: prints whether authentication is on, and the auth revision. */
-public static Command status() {
-return Command.of(new CommandSyntax("auth status", "", "Returns authentication status"), AuthCommands::status);
-}
+    /** {@code auth status}: prints whether authentication is on, and the auth revision. */
+    public static Command status() {
+        return Command.of(new CommandSyntax("auth status", "", "Returns authentication status"), AuthCommands::status);
+    }
 
     private static void status(RunningCommand command) throws InterruptedException {
         UserArguments.requireCount(0, command.positional(), "auth status command does not accept any arguments");
@@ -90,5 +90,4 @@ return Command.of(new CommandSyntax("auth status", "", "Returns authentication s
                         .auth()
                         .status(AuthStatusRequest.getDefaultInstance(), command.timeout())));
     }
-
 }

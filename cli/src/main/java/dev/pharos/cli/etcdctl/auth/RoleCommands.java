@@ -19,12 +19,12 @@ import java.util.Locale;
 /** The commands that begin with {@code role}. */
 public final class RoleCommands {
 
-private RoleCommands() {}
+    private RoleCommands() {}
 
-/** {@code role add}: creates a role. */
-public static Command add() {
-return Command.of(new CommandSyntax("role add", "<role name>", "Adds a new role"), RoleCommands::add);
-}
+    /** {@code role add}: creates a role. */
+    public static Command add() {
+        return Command.of(new CommandSyntax("role add", "<role name>", "Adds a new role"), RoleCommands::add);
+    }
 
     private static void add(RunningCommand command) throws InterruptedException {
         String name = UserArguments.requireCount(
@@ -37,10 +37,10 @@ return Command.of(new CommandSyntax("role add", "<role name>", "Adds a new role"
                 .roleAdded(name, command.await(command.client().rpc().auth().addRole(request, command.unlimited())));
     }
 
-/** {@code role delete}: deletes a role. */
-public static Command delete() {
-return Command.of(new CommandSyntax("role delete", "<role name>", "Deletes a role"), RoleCommands::delete);
-}
+    /** {@code role delete}: deletes a role. */
+    public static Command delete() {
+        return Command.of(new CommandSyntax("role delete", "<role name>", "Deletes a role"), RoleCommands::delete);
+    }
 
     private static void delete(RunningCommand command) throws InterruptedException {
         String name = UserArguments.requireCount(
@@ -54,10 +54,11 @@ return Command.of(new CommandSyntax("role delete", "<role name>", "Deletes a rol
                         name, command.await(command.client().rpc().auth().deleteRole(request, command.unlimited())));
     }
 
-/** {@code role get}: prints the permissions of a role. */
-public static Command get() {
-return Command.of(new CommandSyntax("role get", "<role name>", "Gets detailed information of a role"), RoleCommands::get);
-}
+    /** {@code role get}: prints the permissions of a role. */
+    public static Command get() {
+        return Command.of(
+                new CommandSyntax("role get", "<role name>", "Gets detailed information of a role"), RoleCommands::get);
+    }
 
     private static void get(RunningCommand command) throws InterruptedException {
         String name = UserArguments.requireCount(
@@ -69,10 +70,10 @@ return Command.of(new CommandSyntax("role get", "<role name>", "Gets detailed in
         command.format().role(name, command.await(command.client().rpc().auth().role(request, command.unlimited())));
     }
 
-/** {@code role list}: prints all roles. */
-public static Command list() {
-return Command.of(new CommandSyntax("role list", "", "Lists all roles"), RoleCommands::list);
-}
+    /** {@code role list}: prints all roles. */
+    public static Command list() {
+        return Command.of(new CommandSyntax("role list", "", "Lists all roles"), RoleCommands::list);
+    }
 
     private static void list(RunningCommand command) throws InterruptedException {
         UserArguments.requireCount(0, command.positional(), "role list command requires no arguments");
@@ -83,14 +84,16 @@ return Command.of(new CommandSyntax("role list", "", "Lists all roles"), RoleCom
                         .roles(AuthRoleListRequest.getDefaultInstance(), command.unlimited())));
     }
 
-/** {@code role grant-permission}: allows a role to read or write keys. */
-public static Command grantPermission() {
-return Command.of(new CommandSyntax(
-                "role grant-permission",
-                "[options] <role name> <permission type> <key> [endkey]",
-                "Grants a key to a role",
-                PermissionKeyArguments.FLAGS), RoleCommands::grantPermission);
-}
+    /** {@code role grant-permission}: allows a role to read or write keys. */
+    public static Command grantPermission() {
+        return Command.of(
+                new CommandSyntax(
+                        "role grant-permission",
+                        "[options] <role name> <permission type> <key> [endkey]",
+                        "Grants a key to a role",
+                        PermissionKeyArguments.FLAGS),
+                RoleCommands::grantPermission);
+    }
 
     private static void grantPermission(RunningCommand command) throws InterruptedException {
         List<String> positional = command.positional();
@@ -122,14 +125,16 @@ return Command.of(new CommandSyntax(
         };
     }
 
-/** {@code role revoke-permission}: removes a permission from a role. */
-public static Command revokePermission() {
-return Command.of(new CommandSyntax(
-                "role revoke-permission",
-                "<role name> <key> [endkey]",
-                "Revokes a key from a role",
-                PermissionKeyArguments.FLAGS), RoleCommands::revokePermission);
-}
+    /** {@code role revoke-permission}: removes a permission from a role. */
+    public static Command revokePermission() {
+        return Command.of(
+                new CommandSyntax(
+                        "role revoke-permission",
+                        "<role name> <key> [endkey]",
+                        "Revokes a key from a role",
+                        PermissionKeyArguments.FLAGS),
+                RoleCommands::revokePermission);
+    }
 
     private static void revokePermission(RunningCommand command) throws InterruptedException {
         List<String> positional = command.positional();
@@ -149,5 +154,4 @@ return Command.of(new CommandSyntax(
                         range.toKeyRange(),
                         command.await(command.client().rpc().auth().revokePermission(request, command.unlimited())));
     }
-
 }

@@ -21,18 +21,20 @@ import java.util.List;
 /** The commands that begin with {@code user}. */
 public final class UserCommands {
 
-private UserCommands() {}
+    private UserCommands() {}
 
-/** {@code user add}: creates a user. */
-public static Command add() {
-return Command.of(new CommandSyntax(
-                "user add",
-                "<user name or user:password>",
-                "Adds a new user",
-                NewPasswordReader.INTERACTIVE_FLAG,
-                Flag.string("new-user-password", "", "Supply password from the command line flag"),
-                Flag.bool("no-password", "Create a user without password (CN based auth only)")), UserCommands::add);
-}
+    /** {@code user add}: creates a user. */
+    public static Command add() {
+        return Command.of(
+                new CommandSyntax(
+                        "user add",
+                        "<user name or user:password>",
+                        "Adds a new user",
+                        NewPasswordReader.INTERACTIVE_FLAG,
+                        Flag.string("new-user-password", "", "Supply password from the command line flag"),
+                        Flag.bool("no-password", "Create a user without password (CN based auth only)")),
+                UserCommands::add);
+    }
 
     private static void add(RunningCommand command) throws InterruptedException {
         String word = UserArguments.requireCount(
@@ -61,10 +63,10 @@ return Command.of(new CommandSyntax(
                 .userAdded(user, command.await(command.client().rpc().auth().addUser(request, command.unlimited())));
     }
 
-/** {@code user delete}: deletes a user. */
-public static Command delete() {
-return Command.of(new CommandSyntax("user delete", "<user name>", "Deletes a user"), UserCommands::delete);
-}
+    /** {@code user delete}: deletes a user. */
+    public static Command delete() {
+        return Command.of(new CommandSyntax("user delete", "<user name>", "Deletes a user"), UserCommands::delete);
+    }
 
     private static void delete(RunningCommand command) throws InterruptedException {
         String name = UserArguments.requireCount(
@@ -78,14 +80,16 @@ return Command.of(new CommandSyntax("user delete", "<user name>", "Deletes a use
                         name, command.await(command.client().rpc().auth().deleteUser(request, command.unlimited())));
     }
 
-/** {@code user get}: prints the roles of a user. */
-public static Command get() {
-return Command.of(new CommandSyntax(
-                "user get",
-                "<user name>",
-                "Gets detailed information of a user",
-                Flag.bool("detail", "Show permissions of roles granted to the user")), UserCommands::get);
-}
+    /** {@code user get}: prints the roles of a user. */
+    public static Command get() {
+        return Command.of(
+                new CommandSyntax(
+                        "user get",
+                        "<user name>",
+                        "Gets detailed information of a user",
+                        Flag.bool("detail", "Show permissions of roles granted to the user")),
+                UserCommands::get);
+    }
 
     private static void get(RunningCommand command) throws InterruptedException {
         String user = UserArguments.requireCount(
@@ -112,10 +116,10 @@ return Command.of(new CommandSyntax(
         }
     }
 
-/** {@code user list}: prints all users. */
-public static Command list() {
-return Command.of(new CommandSyntax("user list", "", "Lists all users"), UserCommands::list);
-}
+    /** {@code user list}: prints all users. */
+    public static Command list() {
+        return Command.of(new CommandSyntax("user list", "", "Lists all users"), UserCommands::list);
+    }
 
     private static void list(RunningCommand command) throws InterruptedException {
         UserArguments.requireCount(0, command.positional(), "user list command requires no arguments");
@@ -126,11 +130,13 @@ return Command.of(new CommandSyntax("user list", "", "Lists all users"), UserCom
                         .users(AuthUserListRequest.getDefaultInstance(), command.unlimited())));
     }
 
-/** {@code user passwd}: changes the password of a user. */
-public static Command password() {
-return Command.of(new CommandSyntax(
-                "user passwd", "<user name>", "Changes password of user", NewPasswordReader.INTERACTIVE_FLAG), UserCommands::password);
-}
+    /** {@code user passwd}: changes the password of a user. */
+    public static Command password() {
+        return Command.of(
+                new CommandSyntax(
+                        "user passwd", "<user name>", "Changes password of user", NewPasswordReader.INTERACTIVE_FLAG),
+                UserCommands::password);
+    }
 
     private static void password(RunningCommand command) throws InterruptedException {
         String user = UserArguments.requireCount(
@@ -145,10 +151,12 @@ return Command.of(new CommandSyntax(
                         command.await(command.client().rpc().auth().changePassword(request, command.unlimited())));
     }
 
-/** {@code user grant-role}: gives a role to a user. */
-public static Command grantRole() {
-return Command.of(new CommandSyntax("user grant-role", "<user name> <role name>", "Grants a role to a user"), UserCommands::grantRole);
-}
+    /** {@code user grant-role}: gives a role to a user. */
+    public static Command grantRole() {
+        return Command.of(
+                new CommandSyntax("user grant-role", "<user name> <role name>", "Grants a role to a user"),
+                UserCommands::grantRole);
+    }
 
     private static void grantRole(RunningCommand command) throws InterruptedException {
         List<String> positional = UserArguments.requireCount(
@@ -164,10 +172,12 @@ return Command.of(new CommandSyntax("user grant-role", "<user name> <role name>"
                         command.await(command.client().rpc().auth().grantRole(request, command.unlimited())));
     }
 
-/** {@code user revoke-role}: takes a role from a user. */
-public static Command revokeRole() {
-return Command.of(new CommandSyntax("user revoke-role", "<user name> <role name>", "Revokes a role from a user"), UserCommands::revokeRole);
-}
+    /** {@code user revoke-role}: takes a role from a user. */
+    public static Command revokeRole() {
+        return Command.of(
+                new CommandSyntax("user revoke-role", "<user name> <role name>", "Revokes a role from a user"),
+                UserCommands::revokeRole);
+    }
 
     private static void revokeRole(RunningCommand command) throws InterruptedException {
         List<String> positional = UserArguments.requireCount(
@@ -182,5 +192,4 @@ return Command.of(new CommandSyntax("user revoke-role", "<user name> <role name>
                         positional.get(1),
                         command.await(command.client().rpc().auth().revokeRole(request, command.unlimited())));
     }
-
 }

@@ -5,19 +5,19 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
-import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 
 /** The commands that begin with {@code alarm}. */
 public final class AlarmCommands {
 
-private AlarmCommands() {}
+    private AlarmCommands() {}
 
-/** {@code alarm disarm}: ends all alarms. */
-public static Command disarm() {
-return Command.of(new CommandSyntax("alarm disarm", "", "Disarms all alarms"), AlarmCommands::disarm);
-}
+    /** {@code alarm disarm}: ends all alarms. */
+    public static Command disarm() {
+        return Command.of(new CommandSyntax("alarm disarm", "", "Disarms all alarms"), AlarmCommands::disarm);
+    }
 
     private static void disarm(RunningCommand command) throws InterruptedException {
         if (!command.positional().isEmpty()) {
@@ -40,10 +40,10 @@ return Command.of(new CommandSyntax("alarm disarm", "", "Disarms all alarms"), A
         return command.await(command.client().rpc().maintenance().alarm(request, command.timeout()));
     }
 
-/** {@code alarm list}: prints all alarms. */
-public static Command list() {
-return Command.of(new CommandSyntax("alarm list", "", "Lists all alarms"), AlarmCommands::list);
-}
+    /** {@code alarm list}: prints all alarms. */
+    public static Command list() {
+        return Command.of(new CommandSyntax("alarm list", "", "Lists all alarms"), AlarmCommands::list);
+    }
 
     private static void list(RunningCommand command) throws InterruptedException {
         if (!command.positional().isEmpty()) {
@@ -55,5 +55,4 @@ return Command.of(new CommandSyntax("alarm list", "", "Lists all alarms"), Alarm
                         .maintenance()
                         .alarm(AlarmRequest.getDefaultInstance(), command.timeout())));
     }
-
 }

@@ -1,5 +1,4 @@
 package dev.pharos.cli.etcdctl.endpoint;
-import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitCode;
@@ -10,8 +9,9 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.ByteTextDuration;
 import dev.pharos.cli.text.EtcdNumberFormat;
-import dev.pharos.client.rpc.ResponseStream;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.ResponseStream;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,7 +63,7 @@ final class SnapshotDownload {
                     .with("etcd-version", saved.version())
                     .toString());
             DurableFiles.rename(part, file);
-isDone = true;
+            isDone = true;
             log("saved", "path", file.toString());
             return saved;
         } catch (CallFailedException failure) {
@@ -127,7 +127,6 @@ isDone = true;
     }
 
     /** Makes the rename durable. */
-
     private void deletePart() {
         try {
             Files.deleteIfExists(part);

@@ -23,12 +23,12 @@ public final class LeaseCommands {
     /** For the first renewal, before the TTL of the lease is known. */
     private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(10);
 
-private LeaseCommands() {}
+    private LeaseCommands() {}
 
-/** {@code lease grant}: creates a lease. */
-public static Command grant() {
-return Command.of(new CommandSyntax("lease grant", "<ttl>", "Creates leases"), LeaseCommands::grant);
-}
+    /** {@code lease grant}: creates a lease. */
+    public static Command grant() {
+        return Command.of(new CommandSyntax("lease grant", "<ttl>", "Creates leases"), LeaseCommands::grant);
+    }
 
     private static void grant(RunningCommand command) throws InterruptedException {
         List<String> positional = command.positional();
@@ -47,10 +47,10 @@ return Command.of(new CommandSyntax("lease grant", "<ttl>", "Creates leases"), L
         }
     }
 
-/** {@code lease list}: prints all leases. */
-public static Command list() {
-return Command.of(new CommandSyntax("lease list", "", "List all active leases"), LeaseCommands::list);
-}
+    /** {@code lease list}: prints all leases. */
+    public static Command list() {
+        return Command.of(new CommandSyntax("lease list", "", "List all active leases"), LeaseCommands::list);
+    }
 
     private static void list(RunningCommand command) throws InterruptedException {
         try {
@@ -62,10 +62,10 @@ return Command.of(new CommandSyntax("lease list", "", "List all active leases"),
         }
     }
 
-/** {@code lease revoke}: revokes a lease, which deletes its keys. */
-public static Command revoke() {
-return Command.of(new CommandSyntax("lease revoke", "<leaseID>", "Revokes leases"), LeaseCommands::revoke);
-}
+    /** {@code lease revoke}: revokes a lease, which deletes its keys. */
+    public static Command revoke() {
+        return Command.of(new CommandSyntax("lease revoke", "<leaseID>", "Revokes leases"), LeaseCommands::revoke);
+    }
 
     private static void revoke(RunningCommand command) throws InterruptedException {
         long lease = LeaseArguments.leaseId(command.positional(), "lease revoke command needs 1 argument");
@@ -82,14 +82,16 @@ return Command.of(new CommandSyntax("lease revoke", "<leaseID>", "Revokes leases
         }
     }
 
-/** {@code lease timetolive}: prints the remaining time of a lease. */
-public static Command timeToLive() {
-return Command.of(new CommandSyntax(
-                "lease timetolive",
-                "<leaseID>",
-                "Get lease information",
-                Flag.bool("keys", "Get keys attached to this lease")), LeaseCommands::timeToLive);
-}
+    /** {@code lease timetolive}: prints the remaining time of a lease. */
+    public static Command timeToLive() {
+        return Command.of(
+                new CommandSyntax(
+                        "lease timetolive",
+                        "<leaseID>",
+                        "Get lease information",
+                        Flag.bool("keys", "Get keys attached to this lease")),
+                LeaseCommands::timeToLive);
+    }
 
     private static void timeToLive(RunningCommand command) throws InterruptedException {
         long lease =
@@ -108,14 +110,16 @@ return Command.of(new CommandSyntax(
         }
     }
 
-/** {@code lease keep-alive}: renews a lease once, or until it ends. */
-public static Command keepAlive() {
-return Command.of(new CommandSyntax(
-                "lease keep-alive",
-                "<leaseID>",
-                "Keeps leases alive (renew)",
-                Flag.bool("once", "Resets the keep-alive time to its original value and exits immediately")), LeaseCommands::keepAlive);
-}
+    /** {@code lease keep-alive}: renews a lease once, or until it ends. */
+    public static Command keepAlive() {
+        return Command.of(
+                new CommandSyntax(
+                        "lease keep-alive",
+                        "<leaseID>",
+                        "Keeps leases alive (renew)",
+                        Flag.bool("once", "Resets the keep-alive time to its original value and exits immediately")),
+                LeaseCommands::keepAlive);
+    }
 
     private static void keepAlive(RunningCommand command) throws InterruptedException {
         long lease =
@@ -160,5 +164,4 @@ return Command.of(new CommandSyntax(
             throws InterruptedException {
         return RunningCommand.getResponse(command.client().rpc().leases().renew(lease, timeout));
     }
-
 }

@@ -23,22 +23,24 @@ import java.util.stream.Collectors;
 /** The commands that begin with {@code member}. */
 public final class MemberCommands {
 
-private MemberCommands() {}
+    private MemberCommands() {}
 
-/** {@code member add}: adds a member, and prints the settings with which it has to start. */
-public static Command add() {
-return Command.of(new CommandSyntax(
-                "member add",
-                "<name>",
-                "Adds a member into the cluster",
-                Flag.bool("learner", "indicates if the new member is raft learner"),
-                new Flag(
-                        "peer-urls",
-                        Flag.NO_SHORTHAND,
-                        Flag.ValueType.STRINGS,
-                        "",
-                        "comma separated peer URLs for the new member.")), MemberCommands::add);
-}
+    /** {@code member add}: adds a member, and prints the settings with which it has to start. */
+    public static Command add() {
+        return Command.of(
+                new CommandSyntax(
+                        "member add",
+                        "<name>",
+                        "Adds a member into the cluster",
+                        Flag.bool("learner", "indicates if the new member is raft learner"),
+                        new Flag(
+                                "peer-urls",
+                                Flag.NO_SHORTHAND,
+                                Flag.ValueType.STRINGS,
+                                "",
+                                "comma separated peer URLs for the new member.")),
+                MemberCommands::add);
+    }
 
     private static void add(RunningCommand command) throws InterruptedException {
         List<String> urls = peerUrls(command.arguments());
@@ -84,14 +86,16 @@ return Command.of(new CommandSyntax(
         return member.getID() == added ? name : ByteText.of(member.getNameBytes());
     }
 
-/** {@code member list}: prints all members. */
-public static Command list() {
-return Command.of(new CommandSyntax(
-                "member list",
-                "",
-                "Lists all members in the cluster",
-                Flag.string("consistency", "l", "Linearizable(l) or Serializable(s)")), MemberCommands::list);
-}
+    /** {@code member list}: prints all members. */
+    public static Command list() {
+        return Command.of(
+                new CommandSyntax(
+                        "member list",
+                        "",
+                        "Lists all members in the cluster",
+                        Flag.string("consistency", "l", "Linearizable(l) or Serializable(s)")),
+                MemberCommands::list);
+    }
 
     private static void list(RunningCommand command) throws InterruptedException {
         boolean linearizable = switch (command.arguments().string("consistency")) {
@@ -107,10 +111,12 @@ return Command.of(new CommandSyntax(
         command.format().members(command.await(command.client().rpc().cluster().list(request, command.timeout())));
     }
 
-/** {@code member promote}: turns a learner into a voter. */
-public static Command promote() {
-return Command.of(new CommandSyntax("member promote", "<memberID>", "Promotes a non-voting member in the cluster"), MemberCommands::promote);
-}
+    /** {@code member promote}: turns a learner into a voter. */
+    public static Command promote() {
+        return Command.of(
+                new CommandSyntax("member promote", "<memberID>", "Promotes a non-voting member in the cluster"),
+                MemberCommands::promote);
+    }
 
     private static void promote(RunningCommand command) throws InterruptedException {
         long member = MemberArguments.memberId(command.positional(), "member ID is not provided");
@@ -121,10 +127,12 @@ return Command.of(new CommandSyntax("member promote", "<memberID>", "Promotes a 
                         member, command.await(command.client().rpc().cluster().promote(request, command.timeout())));
     }
 
-/** {@code member remove}: removes a member. */
-public static Command remove() {
-return Command.of(new CommandSyntax("member remove", "<memberID>", "Removes a member from the cluster"), MemberCommands::remove);
-}
+    /** {@code member remove}: removes a member. */
+    public static Command remove() {
+        return Command.of(
+                new CommandSyntax("member remove", "<memberID>", "Removes a member from the cluster"),
+                MemberCommands::remove);
+    }
 
     private static void remove(RunningCommand command) throws InterruptedException {
         long member = MemberArguments.memberId(command.positional(), "member ID is not provided");
@@ -135,19 +143,21 @@ return Command.of(new CommandSyntax("member remove", "<memberID>", "Removes a me
                         member, command.await(command.client().rpc().cluster().remove(request, command.timeout())));
     }
 
-/** {@code member update}: changes the peer URLs of a member. */
-public static Command update() {
-return Command.of(new CommandSyntax(
-                "member update",
-                "<memberID>",
-                "Updates a member in the cluster",
-                new Flag(
-                        "peer-urls",
-                        Flag.NO_SHORTHAND,
-                        Flag.ValueType.STRINGS,
-                        "",
-                        "comma separated peer URLs for the updated member.")), MemberCommands::update);
-}
+    /** {@code member update}: changes the peer URLs of a member. */
+    public static Command update() {
+        return Command.of(
+                new CommandSyntax(
+                        "member update",
+                        "<memberID>",
+                        "Updates a member in the cluster",
+                        new Flag(
+                                "peer-urls",
+                                Flag.NO_SHORTHAND,
+                                Flag.ValueType.STRINGS,
+                                "",
+                                "comma separated peer URLs for the updated member.")),
+                MemberCommands::update);
+    }
 
     private static void update(RunningCommand command) throws InterruptedException {
         long member = MemberArguments.memberId(command.positional(), "member ID is not provided");
@@ -160,5 +170,4 @@ return Command.of(new CommandSyntax(
                 .memberUpdated(
                         member, command.await(command.client().rpc().cluster().update(request, command.timeout())));
     }
-
 }

@@ -1,9 +1,9 @@
 package dev.pharos.cli.etcdutl.datadir;
-import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.text.GoStrings;
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

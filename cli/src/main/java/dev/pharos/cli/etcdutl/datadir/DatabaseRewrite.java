@@ -1,9 +1,9 @@
 package dev.pharos.cli.etcdutl.datadir;
-import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BucketRows;
+import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,5 +1,4 @@
 package dev.pharos.cli.etcdutl.datadir;
-import dev.pharos.wire.internal.DurableFiles;
 
 import dev.pharos.cli.etcdutl.console.FileErrorText;
 import dev.pharos.cli.etcdutl.console.ToolContext;
@@ -11,6 +10,7 @@ import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.raft.storage.disk.StorageException;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;

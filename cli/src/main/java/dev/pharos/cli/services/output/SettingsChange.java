@@ -2,8 +2,8 @@ package dev.pharos.cli.services.output;
 
 import com.google.gson.JsonObject;
 import dev.pharos.discovery.catalog.CatalogUpdate;
-import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.registry.ServiceSettings;
 import java.util.List;
 import java.util.TreeSet;
 

@@ -1,8 +1,4 @@
 package dev.pharos.cli.v2.client;
-import java.security.cert.PKIXReason;
-import java.security.cert.CertPathValidatorException.BasicReason;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathBuilderException;
 
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.GoStrings;
@@ -13,6 +9,10 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.PKIXReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -364,5 +364,4 @@ public final class V2Client implements AutoCloseable {
         }
         return false;
     }
-
 }

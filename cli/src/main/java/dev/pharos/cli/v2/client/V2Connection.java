@@ -1,8 +1,4 @@
 package dev.pharos.cli.v2.client;
-import java.security.cert.PKIXReason;
-import java.security.cert.CertPathValidatorException.BasicReason;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathBuilderException;
 
 import dev.pharos.cli.text.ByteText;
 import java.io.BufferedInputStream;
@@ -14,6 +10,10 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.channels.SocketChannel;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.PKIXReason;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -287,5 +287,4 @@ final class V2Connection implements AutoCloseable {
         }
         return false;
     }
-
 }

@@ -68,10 +68,7 @@ public final class MigrateV2Command implements Command {
         List<String> destination = command.endpoints();
         ParsedArguments arguments = command.arguments();
         try {
-            ClientTls tls = new ClientTls(
-                    file(arguments, "cacert"),
-                    file(arguments, "cert"),
-                    file(arguments, "key"));
+            ClientTls tls = new ClientTls(file(arguments, "cacert"), file(arguments, "cert"), file(arguments, "key"));
             boolean requiresTls = isSameCluster(arguments)
                     && (!arguments.isTrue("insecure-transport") || arguments.isTrue("insecure-skip-tls-verify"));
             List<String> endpoints = (isSameCluster(arguments) ? destination : arguments.strings(SOURCE_ENDPOINTS))

@@ -1,10 +1,9 @@
 package dev.pharos.client.internal.channel;
+
 import dev.pharos.client.internal.channel.ConnectionOptions.Login;
-
-
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import io.grpc.Status;
@@ -31,8 +30,7 @@ final class AuthTokenCache {
 
     /** @param login sends the login request; its future may only fail with a {@link CallFailedException} */
     AuthTokenCache(
-            Optional<Login> credentials,
-            Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login) {
+            Optional<Login> credentials, Function<AuthenticateRequest, CompletableFuture<AuthenticateResponse>> login) {
         this.credentials = credentials;
         this.login = login;
     }
@@ -108,8 +106,6 @@ final class AuthTokenCache {
         if (cached != null && cached.isDone() && !cached.isCompletedExceptionally() && cached.join() == rejected) {
             current = null;
         }
-        return credentials
-                .filter(Login::isRenewable)
-                .isPresent();
+        return credentials.filter(Login::isRenewable).isPresent();
     }
 }

@@ -270,8 +270,7 @@ public final class ClusterChannel implements AutoCloseable {
 
     /** Describes a request and its user, for error messages. */
     String describe(RpcRequest<?, ?> request) {
-        String user = user().map(name -> " as user " + name)
-                .orElse("");
+        String user = user().map(name -> " as user " + name).orElse("");
         return RequestText.of(request) + user;
     }
 

@@ -1,7 +1,7 @@
 package dev.pharos.client.internal.channel;
-import dev.pharos.wire.internal.tls.ClientTls;
 
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.internal.tls.ClientTls;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;

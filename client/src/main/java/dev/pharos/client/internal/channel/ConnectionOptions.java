@@ -1,11 +1,11 @@
 package dev.pharos.client.internal.channel;
-import java.util.function.Supplier;
-import dev.pharos.wire.internal.tls.ClientTls;
 
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.internal.tls.ClientTls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The endpoints of the cluster and how to connect to them.
@@ -73,7 +73,8 @@ public record ConnectionOptions(
         return new ConnectionOptions(
                 List.of(endpoint),
                 tls,
-                login, connectTimeout,
+                login,
+                connectTimeout,
                 keepAlive,
                 messageLimits,
                 failbackInterval,

@@ -1,11 +1,11 @@
 package dev.pharos.client.internal.channel;
-import java.lang.System.Logger.Level;
-import dev.pharos.wire.internal.tls.ReloadingFiles;
-import dev.pharos.wire.internal.tls.ClientTls;
 
+import dev.pharos.wire.internal.tls.ClientTls;
+import dev.pharos.wire.internal.tls.ReloadingFiles;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
@@ -24,8 +24,11 @@ final class ReloadingSslContext extends SslContext {
 
     /** @throws IllegalArgumentException if the files can't be used */
     ReloadingSslContext(ClientTls tls) {
-        this.context = new ReloadingFiles<>(tls.files(), tls::loadForGrpc,
-                reason -> System.getLogger(ReloadingSslContext.class.getName()).log(Level.WARNING, RELOAD_FAILED + reason));
+        this.context = new ReloadingFiles<>(
+                tls.files(),
+                tls::loadForGrpc,
+                reason -> System.getLogger(ReloadingSslContext.class.getName())
+                        .log(Level.WARNING, RELOAD_FAILED + reason));
     }
 
     /** Describes why the changed files couldn't be loaded; empty if there is no problem. */

@@ -1,49 +1,49 @@
 package dev.pharos.client.internal.program;
 
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.CommandSpec;
-import java.util.ArrayList;
-import java.io.IOException;
 import dev.pharos.client.ConnectionFlags;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Spec;
 
-    /** The {@link ConnectionFlags} as a mixin for picocli. */
-    public final class ConnectionMixin {
-        private final List<OptionSpec> options = new ArrayList<>();
+/** The {@link ConnectionFlags} as a mixin for picocli. */
+public final class ConnectionMixin {
+    private final List<OptionSpec> options = new ArrayList<>();
 
-        public ConnectionMixin(List<ConnectionFlags.Definition> flags) {
-            for (ConnectionFlags.Definition flag : flags) {
-                options.add(OptionSpec.builder("--" + flag.name())
-                        .type(flag.label().isEmpty() ? Boolean.class : String.class)
-                        .paramLabel(flag.label())
-                        .description(flag.description())
-                        .build());
-            }
-        }
-
-        @Spec(Spec.Target.MIXEE)
-        void addTo(CommandSpec command) {
-            options.forEach(command::addOption);
-        }
-
-        public ConnectionFlags values() {
-            Map<String, String> given = new HashMap<>();
-            options.stream()
-                    .filter(option -> option.getValue() != null)
-                    .forEach(option ->
-                            given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
-            return ConnectionFlags.of(given, System.getenv());
-        }
-
-        /** @throws IOException if DNS has none, which is no mistake in the command line */
-        public List<ConnectionFlags.Member> members() throws IOException {
-            try {
-                return values().members();
-            } catch (IllegalArgumentException none) {
-                throw new IOException(none.getMessage(), none);
-            }
+    public ConnectionMixin(List<ConnectionFlags.Definition> flags) {
+        for (ConnectionFlags.Definition flag : flags) {
+            options.add(OptionSpec.builder("--" + flag.name())
+                    .type(flag.label().isEmpty() ? Boolean.class : String.class)
+                    .paramLabel(flag.label())
+                    .description(flag.description())
+                    .build());
         }
     }
+
+    @Spec(Spec.Target.MIXEE)
+    void addTo(CommandSpec command) {
+        options.forEach(command::addOption);
+    }
+
+    public ConnectionFlags values() {
+        Map<String, String> given = new HashMap<>();
+        options.stream()
+                .filter(option -> option.getValue() != null)
+                .forEach(option ->
+                        given.put(option.longestName().substring(2), String.valueOf(option.<Object>getValue())));
+        return ConnectionFlags.of(given, System.getenv());
+    }
+
+    /** @throws IOException if DNS has none, which is no mistake in the command line */
+    public List<ConnectionFlags.Member> members() throws IOException {
+        try {
+            return values().members();
+        } catch (IllegalArgumentException none) {
+            throw new IOException(none.getMessage(), none);
+        }
+    }
+}

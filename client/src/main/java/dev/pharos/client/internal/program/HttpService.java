@@ -1,16 +1,8 @@
 package dev.pharos.client.internal.program;
 
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.QueryStringDecoder;
+import dev.pharos.wire.internal.CompletionCause;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -21,21 +13,29 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.Future;
-import java.util.regex.Pattern;
-import java.util.LinkedHashSet;
-import java.net.InetSocketAddress;
-import java.util.function.Consumer;
-import dev.pharos.wire.internal.CompletionCause;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
-import java.util.Set;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * The HTTP/1.1 server of the programs. It answers one request on each connection, and refuses those of web pages.
@@ -79,6 +79,7 @@ public final class HttpService implements AutoCloseable {
     private final EventLoopGroup loop = newEventLoop();
     /** The oldest comes first. Belongs to the event loop. */
     private final Set<Channel> connections = new LinkedHashSet<>();
+
     private final Channel listener;
 
     /** @param setUp gets each new connection first, to add TLS */
@@ -91,7 +92,12 @@ public final class HttpService implements AutoCloseable {
                     protected void initChannel(Channel connection) {
                         admit(connection);
                         setUp.accept(connection);
-                        connection.pipeline().addLast(new HttpServerCodec(), new HttpObjectAggregator(MAX_BODY_BYTES), new Exchange(handler));
+                        connection
+                                .pipeline()
+                                .addLast(
+                                        new HttpServerCodec(),
+                                        new HttpObjectAggregator(MAX_BODY_BYTES),
+                                        new Exchange(handler));
                     }
                 })
                 .bind(address)
@@ -112,8 +118,8 @@ public final class HttpService implements AutoCloseable {
     private void admit(Channel connection) {
         if (connections.size() >= MAX_CONNECTIONS) {
             Channel oldest = connections.iterator().next();
-connections.remove(oldest);
-oldest.close();
+            connections.remove(oldest);
+            oldest.close();
         }
         connections.add(connection);
         connection.closeFuture().addListener(closed -> connections.remove(connection));
@@ -161,30 +167,38 @@ oldest.close();
 
         private CompletableFuture<Reply> reply(ChannelHandlerContext ctx, FullHttpRequest request) {
             if (isFromWebPage(ctx, request.headers())) {
-                return CompletableFuture.completedFuture(Reply.text(403, "this port is for programs; call it as localhost, and not from a web page"));
+                return CompletableFuture.completedFuture(
+                        Reply.text(403, "this port is for programs; call it as localhost, and not from a web page"));
             }
             if (request.decoderResult().isFailure()) {
                 return CompletableFuture.completedFuture(Reply.text(400, "this is not a request in HTTP/1.1"));
             }
             try {
                 String path = new QueryStringDecoder(request.uri()).path();
-                return handler.handle(new Request(request.method().name(), path, request.content().toString(StandardCharsets.UTF_8)));
+                return handler.handle(new Request(
+                        request.method().name(), path, request.content().toString(StandardCharsets.UTF_8)));
             } catch (RuntimeException failure) {
                 return CompletableFuture.failedFuture(failure);
             }
         }
 
         private static boolean isFromWebPage(ChannelHandlerContext ctx, HttpHeaders headers) {
-            InetSocketAddress listener = (InetSocketAddress) ctx.channel().parent().localAddress();
+            InetSocketAddress listener =
+                    (InetSocketAddress) ctx.channel().parent().localAddress();
             return headers.contains(HttpHeaderNames.ORIGIN)
                     || (listener.getAddress().isLoopbackAddress()
                             && ctx.pipeline().get(SslHandler.class) == null
-                            && !LOCAL_HOST.matcher(headers.get(HttpHeaderNames.HOST, "localhost")).matches());
+                            && !LOCAL_HOST
+                                    .matcher(headers.get(HttpHeaderNames.HOST, "localhost"))
+                                    .matches());
         }
 
         private static FullHttpResponse encode(Reply reply) {
             String body = reply.body().endsWith("\n") ? reply.body() : reply.body() + "\n";
-            FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1,
+                    HttpResponseStatus.valueOf(reply.status()),
+                    Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
             response.headers()
                     .set(HttpHeaderNames.CONTENT_TYPE, reply.contentType())
                     .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())

@@ -1,13 +1,13 @@
 package dev.pharos.client.internal.program;
 
-import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The metrics of a program, kept in Dropwizard Metrics and written as Prometheus' text. Dropwizard knows neither labels
@@ -47,7 +47,8 @@ public final class ProgramMetrics {
         registry.getGauges().forEach((name, gauge) -> samples.put(name, (Double) gauge.getValue()));
         StringBuilder text = new StringBuilder();
         helpByName.forEach((name, help) -> {
-            text.append("# HELP %s %s\n# TYPE %1$s %s\n".formatted(name, help, name.endsWith("_total") ? "counter" : "gauge"));
+            text.append("# HELP %s %s\n# TYPE %1$s %s\n"
+                    .formatted(name, help, name.endsWith("_total") ? "counter" : "gauge"));
             samples.forEach((sample, value) -> {
                 if ((sample.equals(name) || sample.startsWith(name + "{")) && !value.isNaN()) {
                     text.append(sample).append(' ').append(format(value)).append('\n');

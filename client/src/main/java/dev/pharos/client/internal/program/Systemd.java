@@ -12,7 +12,8 @@ public final class Systemd {
             try {
                 new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
             } catch (IOException failure) {
-                System.getLogger(Systemd.class.getName()).log(System.Logger.Level.WARNING, "systemd is not told of the start: " + failure.getMessage());
+                System.getLogger(Systemd.class.getName())
+                        .log(System.Logger.Level.WARNING, "systemd is not told of the start: " + failure.getMessage());
             }
         }
     }

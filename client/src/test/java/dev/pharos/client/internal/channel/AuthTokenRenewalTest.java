@@ -1,11 +1,10 @@
 package dev.pharos.client.internal.channel;
 
-import dev.pharos.client.Credentials;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
 import dev.pharos.client.Requests;
 import dev.pharos.client.kv.PutResult;
 import dev.pharos.client.model.CallFailedException;

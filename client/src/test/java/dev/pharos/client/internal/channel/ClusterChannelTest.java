@@ -1,7 +1,5 @@
 package dev.pharos.client.internal.channel;
 
-import dev.pharos.client.rpc.ResponseStream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -11,6 +9,7 @@ import dev.pharos.client.Requests;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.client.rpc.ResponseStream;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.wire.error.EtcdError;

@@ -1,17 +1,15 @@
 package dev.pharos.client.internal.channel;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import dev.pharos.wire.internal.tls.ClientTls;
-
-import dev.pharos.client.TlsOptions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.Requests;
+import dev.pharos.client.TlsOptions;
 import dev.pharos.client.TlsOptions.Verification;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.testkit.tls.TestCertificate;
+import dev.pharos.wire.internal.tls.ClientTls;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
@@ -20,6 +18,7 @@ import io.grpc.TlsServerCredentials;
 import io.grpc.TlsServerCredentials.ClientAuth;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -171,7 +170,8 @@ final class TlsTest {
     @Test
     void broken_new_files_are_reported_and_the_previous_content_stays_in_use() throws IOException {
         TestCertificate broken = copy(ours);
-        ReloadingSslContext tls = new ReloadingSslContext(new ClientTls(Optional.empty(), Optional.of(broken.file()), Optional.of(broken.key())));
+        ReloadingSslContext tls = new ReloadingSslContext(
+                new ClientTls(Optional.empty(), Optional.of(broken.file()), Optional.of(broken.key())));
         assertThat(tls.newEngine(UnpooledByteBufAllocator.DEFAULT)).isNotNull();
         assertThat(tls.reloadFailure()).isEmpty();
         Files.writeString(broken.key(), "half a fi");

@@ -1,7 +1,6 @@
 package dev.pharos.recipes.internal.contention;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
@@ -10,6 +9,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.Session;

@@ -13,8 +13,8 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.Eventually;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -72,7 +72,7 @@ final class RetryingCommitterTest {
     }
 
     private CompletableFuture<TxnResult> awaitApplied(CompletableFuture<TxnResult> result) {
-        Eventually.await(() -> other.kv().get("a").isPresent());
+        Await.until(() -> other.kv().get("a").isPresent());
         assertThat(result).isNotDone();
         return result;
     }

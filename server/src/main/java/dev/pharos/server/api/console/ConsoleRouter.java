@@ -2,12 +2,12 @@ package dev.pharos.server.api.console;
 
 import dev.pharos.server.api.console.ConsoleFiles.StaticFile;
 import dev.pharos.server.api.console.page.PageException;
+import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead;
-import dev.pharos.server.api.gateway.JsonGateway;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,4 @@
 package dev.pharos.server.api.console;
-import dev.pharos.server.security.Authenticator;
 
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
@@ -13,9 +12,10 @@ import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.QueryParameters;
 import dev.pharos.server.observation.log.AuditLog;
-import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.pharos.server.api.console;
 
-import dev.pharos.server.security.Authenticator;
-import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.api.console.page.PageRenderer;
-import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.api.gateway.JsonGateway;
-import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.server.security.Authenticator;
 import io.grpc.Channel;
 import java.util.Optional;
 

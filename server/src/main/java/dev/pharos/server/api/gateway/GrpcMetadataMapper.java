@@ -1,8 +1,8 @@
 package dev.pharos.server.api.gateway;
-import dev.pharos.server.security.Authenticator;
 
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHead;
+import dev.pharos.server.security.Authenticator;
 import io.grpc.Metadata;
 import java.util.Map;
 import java.util.Optional;

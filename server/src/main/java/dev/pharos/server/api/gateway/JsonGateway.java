@@ -36,7 +36,6 @@ public final class JsonGateway {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-
     /** The paths of all methods. */
     public static Set<String> paths() {
         return GatewayRoutes.paths();

@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor.Marshaller;
 import java.io.InputStream;
 
 /** gRPC marshallers for responses that encode themselves. */
-public final class EncodedMessageMarshaller {
+final class EncodedMessageMarshaller {
     private static final Marshaller<EncodedMessage> MARSHALLER = new Marshaller<>() {
         @Override
         public InputStream stream(EncodedMessage response) {
@@ -22,12 +22,12 @@ public final class EncodedMessageMarshaller {
     private EncodedMessageMarshaller() {}
 
     /** Returns the same method with responses that encode themselves. */
-    public static <T> MethodDescriptor<T, EncodedMessage> withEncodedResponse(MethodDescriptor<T, ?> method) {
+    static <T> MethodDescriptor<T, EncodedMessage> withEncodedResponse(MethodDescriptor<T, ?> method) {
         return method.toBuilder(method.getRequestMarshaller(), MARSHALLER).build();
     }
 
     /** Returns the same method; its large responses are encoded in parts while they are being sent. */
-    public static <Q, A extends Message> MethodDescriptor<Q, A> withChunkedResponse(MethodDescriptor<Q, A> method) {
+    static <Q, A extends Message> MethodDescriptor<Q, A> withChunkedResponse(MethodDescriptor<Q, A> method) {
         return method.toBuilder(method.getRequestMarshaller(), new ChunkedMarshaller<>(method.getResponseMarshaller()))
                 .build();
     }

@@ -14,7 +14,7 @@ import java.io.IOException;
  * Its size is announced before the content; if the content turns out longer or shorter, the response fails. Written
  * once.
  */
-public final class LargeRangeResponseMessage implements EncodedMessage.Chunked {
+final class LargeRangeResponseMessage implements EncodedMessage.Chunked {
     private static final System.Logger LOG = System.getLogger(LargeRangeResponseMessage.class.getName());
     private static final int CHUNK_PAIRS = 1000;
     private static final long CHUNK_BYTES = 256 * 1024;
@@ -32,7 +32,7 @@ public final class LargeRangeResponseMessage implements EncodedMessage.Chunked {
      * @param size the size of the scan's result
      * @param onClose releases what the scan reads; may be called more than once
      */
-    public LargeRangeResponseMessage(ResponseHeader header, RangeSize size, RangeScan scan, Runnable onClose) {
+    LargeRangeResponseMessage(ResponseHeader header, RangeSize size, RangeScan scan, Runnable onClose) {
         this.header = header;
         this.size = size;
         this.scan = scan;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One chunk of a streamed range. Only the last chunk contains the header, whether there are more pairs, and the count.
  */
-public final class RangeChunkMessage implements EncodedMessage {
+final class RangeChunkMessage implements EncodedMessage {
     private final List<Bytes> pairs;
     private final @Nullable ResponseHeader header;
     private final boolean more;
@@ -24,11 +24,11 @@ public final class RangeChunkMessage implements EncodedMessage {
         this.count = count;
     }
 
-    public static RangeChunkMessage withoutTrailer(List<Bytes> pairs) {
+    static RangeChunkMessage withoutTrailer(List<Bytes> pairs) {
         return new RangeChunkMessage(pairs, null, false, 0);
     }
 
-    public static RangeChunkMessage last(List<Bytes> pairs, ResponseHeader header, boolean more, long count) {
+    static RangeChunkMessage last(List<Bytes> pairs, ResponseHeader header, boolean more, long count) {
         return new RangeChunkMessage(pairs, header, more, count);
     }
 

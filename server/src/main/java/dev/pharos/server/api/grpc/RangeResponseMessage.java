@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** A {@code RangeResponse} whose pairs are in memory, each already encoded since it was written to the store. */
-public final class RangeResponseMessage implements EncodedMessage.Chunked {
+final class RangeResponseMessage implements EncodedMessage.Chunked {
     static final int HEADER = 1;
     static final int PAIRS = 2;
     static final int MORE = 3;
@@ -22,7 +22,7 @@ public final class RangeResponseMessage implements EncodedMessage.Chunked {
     /** Number of pairs written so far. */
     private int written;
 
-    public RangeResponseMessage(ResponseHeader header, RangeResult result) {
+    RangeResponseMessage(ResponseHeader header, RangeResult result) {
         this.header = header;
         this.result = result;
         long size = sizeWithoutPairs(header, result.more(), result.count());

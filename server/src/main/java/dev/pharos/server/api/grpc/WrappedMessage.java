@@ -5,7 +5,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /** A message with one field, which contains another message; the form of a streamed range's chunks. */
-public record WrappedMessage(int field, EncodedMessage inner) implements EncodedMessage {
+record WrappedMessage(int field, EncodedMessage inner) implements EncodedMessage {
     @Override
     public long revision() {
         return inner.revision();

@@ -1,19 +1,19 @@
 package dev.pharos.server.api.http;
 
+import dev.pharos.server.api.gateway.JsonGateway;
+import dev.pharos.server.network.HttpPipeline;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.http.RequestHead;
-import dev.pharos.server.api.gateway.JsonGateway;
+import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.HealthListener;
 import dev.pharos.server.observation.health.HealthPage;
 import dev.pharos.server.observation.health.MemberHealthSource;
 import dev.pharos.server.observation.health.ProbeHandlers;
 import dev.pharos.server.observation.health.VersionPage;
-import dev.pharos.server.network.HttpPipeline;
-import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import java.util.HashMap;
 import java.util.Map;

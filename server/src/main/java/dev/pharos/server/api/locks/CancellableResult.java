@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The result of an operation that may wait for a long time, and can be canceled. Thread-safe. */
-public final class CancellableResult<T> {
+final class CancellableResult<T> {
     private final CompletionStage<T> outcome;
     private final Runnable cancellation;
 
@@ -13,12 +13,12 @@ public final class CancellableResult<T> {
         this.cancellation = cancellation;
     }
 
-    public CompletionStage<T> outcome() {
+    CompletionStage<T> outcome() {
         return outcome;
     }
 
     /** Cancels the operation; does nothing once it is complete. */
-    public void cancel() {
+    void cancel() {
         cancellation.run();
     }
 

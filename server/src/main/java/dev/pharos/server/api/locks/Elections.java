@@ -20,15 +20,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Elections whose candidates are leases, on behalf of one caller. Thread-safe. */
-public final class Elections {
+final class Elections {
     private final LocalKvClient client;
 
-    public Elections(LocalKvClient client) {
+    Elections(LocalKvClient client) {
         this.client = client;
     }
 
     /** Completes when the caller is elected. */
-    public CancellableResult<CampaignResponse> campaign(CampaignRequest request) {
+    CancellableResult<CampaignResponse> campaign(CampaignRequest request) {
         QueueEntry entry = new QueueEntry(
                 new LockQueueKeys(request.getName()), request.getLease(), request.getValue(), ExistingValue.REPLACE);
         return AcquisitionAttempt.start(client, entry).map(acquired -> toResponse(request, acquired));
@@ -48,7 +48,7 @@ public final class Elections {
     }
 
     /** Changes the leader's value. Fails if the caller no longer leads. */
-    public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
+    CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
         if (!request.hasLeader()) {
             return failed(EtcdError.LEADER_FIELD_MISSING);
         }
@@ -69,7 +69,7 @@ public final class Elections {
     }
 
     /** Gives up leadership. Does nothing if the caller no longer leads. */
-    public CompletionStage<ResignResponse> resign(ResignRequest request) {
+    CompletionStage<ResignResponse> resign(ResignRequest request) {
         if (!request.hasLeader()) {
             return failed(EtcdError.LEADER_FIELD_MISSING);
         }
@@ -79,7 +79,7 @@ public final class Elections {
                         .build());
     }
 
-    public CompletionStage<LeaderResponse> leader(LeaderRequest request) {
+    CompletionStage<LeaderResponse> leader(LeaderRequest request) {
         return client.range(new LockQueueKeys(request.getName()).oldestKeyRequest())
                 .thenCompose(response -> response.getKvsCount() == 0
                         ? failed(EtcdError.ELECTION_NO_LEADER)
@@ -90,7 +90,7 @@ public final class Elections {
     }
 
     /** Observes the current leader and all later ones, once the observation is started. */
-    public LeaderObservation observe(LeaderRequest request, LeaderObserver observer) {
+    LeaderObservation observe(LeaderRequest request, LeaderObserver observer) {
         return new LeaderObservation(client, new LockQueueKeys(request.getName()), observer);
     }
 

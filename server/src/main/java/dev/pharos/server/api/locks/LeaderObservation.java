@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing is kept for a slow observer: its watch is closed, and opened again at the first value that it has missed.
  */
-public final class LeaderObservation implements AutoCloseable {
+final class LeaderObservation implements AutoCloseable {
 
     private final LocalKvClient client;
     private final LockQueueKeys keys;
@@ -41,12 +41,12 @@ public final class LeaderObservation implements AutoCloseable {
         this.observer = observer;
     }
 
-    public void start() {
+    void start() {
         syncContext.execute(this::readLeader);
     }
 
     /** Continues when the observer is ready again. */
-    public void resume() {
+    void resume() {
         syncContext.execute(() -> {
             Runnable step = resumeStep;
             resumeStep = null;

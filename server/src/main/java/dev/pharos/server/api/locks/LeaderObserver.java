@@ -3,7 +3,7 @@ package dev.pharos.server.api.locks;
 import dev.pharos.wire.proto.v3electionpb.LeaderResponse;
 
 /** Receives the leaders of an election. Called on any thread, one call at a time; must not block. */
-public interface LeaderObserver {
+interface LeaderObserver {
     /** Returns false to pause the observation until {@link LeaderObservation#resume} is called. */
     boolean isReady();
 

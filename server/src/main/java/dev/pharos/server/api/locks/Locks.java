@@ -11,15 +11,15 @@ import dev.pharos.wire.proto.v3lockpb.UnlockResponse;
 import java.util.concurrent.CompletionStage;
 
 /** Locks that are held by leases, on behalf of one caller. Thread-safe. */
-public final class Locks {
+final class Locks {
     private final LocalKvClient client;
 
-    public Locks(LocalKvClient client) {
+    Locks(LocalKvClient client) {
         this.client = client;
     }
 
     /** Completes when the lock is acquired; at once if the lease already holds it. */
-    public CancellableResult<LockResponse> lock(LockRequest request) {
+    CancellableResult<LockResponse> lock(LockRequest request) {
         QueueEntry entry = new QueueEntry(
                 new LockQueueKeys(request.getName()), request.getLease(), ByteString.EMPTY, ExistingValue.KEEP);
         return AcquisitionAttempt.start(client, entry)
@@ -30,7 +30,7 @@ public final class Locks {
     }
 
     /** Releases a lock. Succeeds even if the key doesn't exist. */
-    public CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
+    CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
         return client.deleteRange(
                         DeleteRangeRequest.newBuilder().setKey(request.getKey()).build())
                 .thenApply(response -> UnlockResponse.newBuilder()

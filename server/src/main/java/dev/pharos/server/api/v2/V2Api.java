@@ -2,13 +2,13 @@ package dev.pharos.server.api.v2;
 
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.V2Operations;
-import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
-import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.pharos.server.cluster.bootstrap;
 
 import dev.pharos.kvstore.cluster.HostResolver;
 import dev.pharos.kvstore.cluster.UrlListComparison;
-import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.internal.dns.SrvResolver;
 import java.time.Duration;
 

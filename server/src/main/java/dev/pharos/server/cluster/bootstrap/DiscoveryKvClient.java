@@ -2,6 +2,7 @@ package dev.pharos.server.cluster.bootstrap;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.server.config.ClusterDiscoveryOptions;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc.KVBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -9,7 +10,6 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortOrder;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import dev.pharos.wire.internal.ExponentialBackoff;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.pharos.server.cluster.bootstrap;
-import dev.pharos.wire.internal.tls.ClientTls;
 
 import dev.pharos.server.config.ClusterDiscoveryOptions;
 import dev.pharos.server.config.ClusterDiscoveryOptions.Credentials;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.tls.ClientTls;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import io.grpc.Channel;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** A connection to the client URL of another server, with the TLS files and the user of the discovery flags. */
-public final class EndpointConnection implements AutoCloseable {
+final class EndpointConnection implements AutoCloseable {
     private static final Set<EtcdError> ACCESS_ERRORS =
             Set.of(EtcdError.AUTH_FAILED, EtcdError.USER_EMPTY, EtcdError.PERMISSION_DENIED);
 
@@ -30,7 +30,7 @@ public final class EndpointConnection implements AutoCloseable {
     private final Duration timeout;
     private final Credentials credentials;
 
-    public EndpointConnection(String endpoint, ClusterDiscoveryOptions options) {
+    EndpointConnection(String endpoint, ClusterDiscoveryOptions options) {
         this.channel = open(endpoint, options);
         this.timeout = options.timeouts().requestTimeout();
         this.credentials = options.credentials();
@@ -42,7 +42,7 @@ public final class EndpointConnection implements AutoCloseable {
      * @throws ClusterDiscoveryException if the server refuses the user
      * @throws StatusRuntimeException for other failures
      */
-    public <S extends AbstractStub<S>, T> T call(Function<Channel, S> stub, Function<S, T> request) {
+    <S extends AbstractStub<S>, T> T call(Function<Channel, S> stub, Function<S, T> request) {
         try {
             return request.apply(stub.apply(channel)
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(logIn()))
@@ -77,7 +77,13 @@ public final class EndpointConnection implements AutoCloseable {
             throw new ClusterDiscoveryException("set both --discovery-cert and --discovery-key");
         }
         try {
-            return new ClientTls(given.caFile().map(Path::of), given.certFile().map(Path::of), given.keyFile().map(Path::of), !given.insecureSkipTlsVerify(), Optional.empty()).loadForGrpc();
+            return new ClientTls(
+                            given.caFile().map(Path::of),
+                            given.certFile().map(Path::of),
+                            given.keyFile().map(Path::of),
+                            !given.insecureSkipTlsVerify(),
+                            Optional.empty())
+                    .loadForGrpc();
         } catch (IllegalArgumentException unusable) {
             throw new ClusterDiscoveryException("the --discovery flags for TLS: " + unusable.getMessage());
         }

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * member's own peer URLs gets its name; the others are numbered, because their names don't matter. All members find the
  * same URLs, and so compute the same member IDs.
  */
-public final class SrvDiscovery {
+final class SrvDiscovery {
     private static final String SERVICE_PREFIX = "etcd-server";
 
     private final SrvResolver srvResolver;
     private final HostResolver hosts;
     private final ServerLog log;
 
-    public SrvDiscovery(SrvResolver srvResolver, HostResolver hosts, ServerLog log) {
+    SrvDiscovery(SrvResolver srvResolver, HostResolver hosts, ServerLog log) {
         this.srvResolver = srvResolver;
         this.hosts = hosts;
         this.log = log;
@@ -51,7 +51,7 @@ public final class SrvDiscovery {
      * @param advertised the peer URLs that this member advertises
      * @throws ClusterDiscoveryException if there are no members, or this member is not among them
      */
-    public String members(String name, List<ServerUrl> advertised, ClusterDiscoveryOptions options) {
+    String members(String name, List<ServerUrl> advertised, ClusterDiscoveryOptions options) {
         LocalPeer self = new LocalPeer(name, advertised);
         SrvMembers secure = discover(Scheme.HTTPS, "-ssl", self, options);
         SrvMembers plain = discover(Scheme.HTTP, "", self, options);

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * Cluster discovery by token: registers a founder with the discovery service and waits until all founders are
  * registered. Registering again is harmless, because a founder keeps its first position.
  */
-public final class TokenDiscovery implements AutoCloseable {
+final class TokenDiscovery implements AutoCloseable {
     private static final String ROOT = "/_etcd/registry/";
     private static final long POLL_INTERVAL_MILLIS = 500;
 
@@ -18,7 +18,7 @@ public final class TokenDiscovery implements AutoCloseable {
     private final String sizeKey;
     private final String membersPrefix;
 
-    public TokenDiscovery(ClusterDiscoveryOptions options) {
+    TokenDiscovery(ClusterDiscoveryOptions options) {
         this.client = new DiscoveryKvClient(options);
         String prefix = ROOT + options.token() + "/";
         this.sizeKey = prefix + "_config/size";
@@ -34,7 +34,7 @@ public final class TokenDiscovery implements AutoCloseable {
      * @throws ClusterDiscoveryException if the cluster is full, the discovery service doesn't know the token, or it
      *     doesn't answer
      */
-    public String join(long id, String text) throws InterruptedException {
+    String join(long id, String text) throws InterruptedException {
         int size = readSize();
         String ownKey = membersPrefix + Long.toHexString(id);
         requireCapacity(ownKey, client.listPrefix(membersPrefix), size);

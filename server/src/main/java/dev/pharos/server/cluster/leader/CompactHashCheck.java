@@ -12,14 +12,14 @@ import java.util.List;
  * Starts with the latest compaction and goes back until one could be compared with all members, or differs. Compactions
  * that were equal everywhere are not checked again. Owned by the thread that runs it.
  */
-public final class CompactHashCheck implements CorruptionCheck {
+final class CompactHashCheck implements CorruptionCheck {
     private final MemberContext member;
     private final PeerHashCollector peerHashes;
     private final CorruptAlarmRaiser alarm;
     private final ServerLog log;
     private long lastCheckedRevision;
 
-    public CompactHashCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
+    CompactHashCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
         this.member = member;
         this.peerHashes = peerHashes;
         this.alarm = new CorruptAlarmRaiser(member);

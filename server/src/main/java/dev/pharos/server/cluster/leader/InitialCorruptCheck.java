@@ -1,9 +1,9 @@
 package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.mvcc.KeyValueHash;
+import dev.pharos.server.cluster.peer.client.PeerHashResponse;
 import dev.pharos.server.observation.log.LogEntry;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.server.cluster.peer.client.PeerHashResponse;
 import java.util.Optional;
 
 /**

@@ -7,13 +7,13 @@ import dev.pharos.server.observation.log.ServerLog;
 import java.util.List;
 
 /** Compares the latest data of all members. Hashes the whole store twice. */
-public final class PeriodicCorruptCheck implements CorruptionCheck {
+final class PeriodicCorruptCheck implements CorruptionCheck {
     private final MemberContext member;
     private final PeerHashCollector peerHashes;
     private final CorruptAlarmRaiser alarm;
     private final ServerLog log;
 
-    public PeriodicCorruptCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
+    PeriodicCorruptCheck(MemberContext member, PeerHashCollector peerHashes, ServerLog log) {
         this.member = member;
         this.peerHashes = peerHashes;
         this.alarm = new CorruptAlarmRaiser(member);

@@ -1,8 +1,8 @@
 package dev.pharos.server.cluster.peer;
 
 import dev.pharos.kvstore.cluster.EtcdVersions;
-import dev.pharos.server.network.http.RequestHead;
 import dev.pharos.server.cluster.peer.connection.LocalMember;
+import dev.pharos.server.network.http.RequestHead;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -5,10 +5,10 @@ import dev.pharos.raft.codec.MessageCodec;
 import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
+import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.HttpServerExchange;
-import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import java.util.Optional;
 
 /** Receives one Raft message in the body of a POST request. Owned by the event loop of the exchange. */

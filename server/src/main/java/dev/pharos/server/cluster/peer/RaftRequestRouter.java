@@ -1,13 +1,13 @@
 package dev.pharos.server.cluster.peer;
 
+import dev.pharos.server.cluster.peer.connection.LocalMember;
+import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
+import dev.pharos.server.cluster.peer.connection.PeerConnections;
+import dev.pharos.server.cluster.peer.connection.StreamType;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
-import dev.pharos.server.cluster.peer.connection.StreamType;
-import dev.pharos.server.cluster.peer.connection.LocalMember;
-import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
-import dev.pharos.server.cluster.peer.connection.PeerConnections;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

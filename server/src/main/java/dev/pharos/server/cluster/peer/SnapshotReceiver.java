@@ -1,7 +1,7 @@
 package dev.pharos.server.cluster.peer;
 
-import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
+import dev.pharos.server.network.http.HttpServerExchange;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;

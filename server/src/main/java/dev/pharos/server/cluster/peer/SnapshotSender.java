@@ -2,11 +2,11 @@ package dev.pharos.server.cluster.peer;
 
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.transport.Transport.SnapshotDelivery;
-import dev.pharos.server.cluster.peer.connection.SnapshotHeaderCodec;
 import dev.pharos.server.cluster.peer.connection.PeerConnectionContext;
 import dev.pharos.server.cluster.peer.connection.PeerConnections;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
 import dev.pharos.server.cluster.peer.connection.PeerUrl;
+import dev.pharos.server.cluster.peer.connection.SnapshotHeaderCodec;
 import dev.pharos.server.cluster.peer.connection.SnapshotUploadStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -59,10 +59,7 @@ record TlsMaterial(
                 authorities,
                 // Reading the JVM's CAs would slow down the start of members that never need them.
                 Suppliers.memoize(() -> trustManager(authorities)),
-                files.crlFile()
-                        .map(Path::of)
-                        .map(PemFiles::loadRevocationLists)
-                        .orElse(List.of()));
+                files.crlFile().map(Path::of).map(PemFiles::loadRevocationLists).orElse(List.of()));
     }
 
     private static Optional<Identity> identity(Optional<String> certificate, Optional<String> key) {

@@ -1,12 +1,12 @@
 package dev.pharos.server.process.telemetry;
 
+import dev.pharos.server.cluster.peer.connection.PeerListener;
+import dev.pharos.server.cluster.peer.connection.PeerUrl;
+import dev.pharos.server.cluster.peer.connection.StreamType;
 import dev.pharos.server.observation.log.LogThrottle;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.NetworkMetrics;
 import dev.pharos.server.observation.metrics.NetworkMetrics.SnapshotTransfers;
-import dev.pharos.server.cluster.peer.connection.StreamType;
-import dev.pharos.server.cluster.peer.connection.PeerListener;
-import dev.pharos.server.cluster.peer.connection.PeerUrl;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

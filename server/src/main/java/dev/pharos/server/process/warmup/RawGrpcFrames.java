@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes small gRPC calls as HTTP/2 frames (RFC 9113), with headers that are never indexed (RFC 7541, 6.2.2). */
-public final class RawGrpcFrames {
-    public static final int HEADER_BYTES = 9;
-    public static final int DATA = 0;
-    public static final int HEADERS = 1;
-    public static final int RST_STREAM = 3;
-    public static final int SETTINGS = 4;
-    public static final int PING = 6;
-    public static final int GOAWAY = 7;
-    public static final int END_STREAM = 1;
-    public static final int ACK = 1;
+final class RawGrpcFrames {
+    static final int HEADER_BYTES = 9;
+    static final int DATA = 0;
+    static final int HEADERS = 1;
+    static final int RST_STREAM = 3;
+    static final int SETTINGS = 4;
+    static final int PING = 6;
+    static final int GOAWAY = 7;
+    static final int END_STREAM = 1;
+    static final int ACK = 1;
 
     private static final int END_HEADERS = 4;
     private static final int WINDOW_UPDATE = 8;
@@ -30,7 +30,7 @@ public final class RawGrpcFrames {
     private RawGrpcFrames() {}
 
     /** The start of a connection: the preface, and settings that allow the server to send any amount of data. */
-    public static byte[] opening() {
+    static byte[] opening() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         byte[] settings = ByteBuffer.allocate(Short.BYTES + Integer.BYTES)
@@ -49,7 +49,7 @@ public final class RawGrpcFrames {
      * @param method full method name, without a leading slash
      * @param flags flags of the data frame: {@link #END_STREAM} if the message is the only one
      */
-    public static byte[] call(int stream, String method, byte[] message, int flags) {
+    static byte[] call(int stream, String method, byte[] message, int flags) {
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
         headers.write(POST);
         headers.write(HTTP);
@@ -73,7 +73,7 @@ public final class RawGrpcFrames {
         return out.toByteArray();
     }
 
-    public static byte[] frame(int type, int flags, int stream, byte[] payload) {
+    static byte[] frame(int type, int flags, int stream, byte[] payload) {
         return ByteBuffer.allocate(HEADER_BYTES + payload.length)
                 .put((byte) (payload.length >> 16))
                 .putShort((short) payload.length)

@@ -3,8 +3,8 @@ package dev.pharos.server.api.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import dev.pharos.server.Await;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;

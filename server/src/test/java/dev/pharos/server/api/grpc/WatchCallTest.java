@@ -229,8 +229,7 @@ class WatchCallTest {
 
         @Override
         public MethodDescriptor<WatchRequest, EncodedMessage> getMethodDescriptor() {
-            return dev.pharos.server.api.grpc.EncodedMessageMarshaller.withEncodedResponse(
-                    WatchGrpc.getWatchMethod());
+            return dev.pharos.server.api.grpc.EncodedMessageMarshaller.withEncodedResponse(WatchGrpc.getWatchMethod());
         }
     }
 }

@@ -1,14 +1,14 @@
 package dev.pharos.server.api.http;
 
-import dev.pharos.server.network.http.HttpConnection;
-import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.ListenAddress;
 import dev.pharos.server.network.ListenOptions;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
-import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.server.network.http.HttpConnection;
+import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import java.io.IOException;
 import java.net.URI;

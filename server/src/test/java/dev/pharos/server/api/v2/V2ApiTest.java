@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
-import dev.pharos.server.Await;
+import dev.pharos.server.api.v2.V2Client.Events;
+import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
-import dev.pharos.server.api.v2.V2Client.Events;
-import dev.pharos.server.api.v2.V2Client.Reply;
+import dev.pharos.testkit.await.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

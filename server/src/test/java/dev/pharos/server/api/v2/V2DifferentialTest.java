@@ -3,12 +3,12 @@ package dev.pharos.server.api.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import dev.pharos.server.Await;
+import dev.pharos.server.api.v2.V2Client.Events;
+import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.api.v2.V2Client.Events;
-import dev.pharos.server.api.v2.V2Client.Reply;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.transport.Inbox;
-import dev.pharos.server.Await;
+import dev.pharos.testkit.await.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

@@ -1,8 +1,8 @@
 package dev.pharos.server.cluster.peer;
 
-import dev.pharos.server.Await;
-import dev.pharos.server.cluster.peer.connection.StreamType;
 import dev.pharos.server.cluster.peer.connection.PeerListener;
+import dev.pharos.server.cluster.peer.connection.StreamType;
+import dev.pharos.testkit.await.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

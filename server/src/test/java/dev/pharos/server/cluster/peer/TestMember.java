@@ -1,17 +1,17 @@
 package dev.pharos.server.cluster.peer;
 
-import dev.pharos.server.network.http.CompleteHttpResponse;
-import dev.pharos.server.network.http.ExchangeListener;
-import dev.pharos.server.network.http.HttpConnection;
-import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.cluster.peer.connection.LocalMember;
+import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
+import dev.pharos.server.cluster.peer.connection.PeerDialer;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.ListenAddress;
 import dev.pharos.server.network.ListenOptions;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.ListenerProtocols;
-import dev.pharos.server.cluster.peer.connection.LocalMember;
-import dev.pharos.server.cluster.peer.connection.PeerConnectionOptions;
-import dev.pharos.server.cluster.peer.connection.PeerDialer;
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpConnection;
+import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.tls.TlsContext;
 import java.net.URI;
 import java.time.Duration;

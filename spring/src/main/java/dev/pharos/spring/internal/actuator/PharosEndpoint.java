@@ -2,12 +2,12 @@ package dev.pharos.spring.internal.actuator;
 
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
-import dev.pharos.spring.internal.config.ConfigCache;
 import dev.pharos.spring.coordination.Leaderships;
+import dev.pharos.spring.internal.config.ConfigCache;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.pharos.spring.internal.config;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.model.Subscription;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import java.util.ArrayList;

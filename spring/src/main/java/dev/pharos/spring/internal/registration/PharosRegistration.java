@@ -1,7 +1,7 @@
 package dev.pharos.spring.internal.registration;
 
-import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.wire.registry.InstanceAttributes;
 import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

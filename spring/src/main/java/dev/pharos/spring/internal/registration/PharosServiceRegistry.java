@@ -1,9 +1,9 @@
 package dev.pharos.spring.internal.registration;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.wire.registry.InstanceStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

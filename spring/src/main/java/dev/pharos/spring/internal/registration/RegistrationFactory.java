@@ -2,8 +2,8 @@ package dev.pharos.spring.internal.registration;
 
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.HealthCheck;
-import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.wire.registry.InstanceAttributes;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Map;

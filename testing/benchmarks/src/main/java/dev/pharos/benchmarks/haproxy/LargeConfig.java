@@ -1,9 +1,6 @@
 package dev.pharos.benchmarks.haproxy;
 
 import dev.pharos.benchmarks.load.LoadException;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
@@ -15,6 +12,9 @@ import dev.pharos.haproxy.runtime.RunningHaproxy;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions;
 import dev.pharos.haproxy.runtime.RunningHaproxyOptions.ServerUpdates;
 import dev.pharos.haproxy.runtime.UpdatePlan;
+import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;

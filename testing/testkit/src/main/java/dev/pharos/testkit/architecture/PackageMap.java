@@ -81,10 +81,13 @@ public final class PackageMap {
     /** Converts the full name of a package that this map {@linkplain #covers covers} to the name in the map. */
     String nameOf(String packageName) {
         String name = packageName.equals(root) ? ENTRANCE : packageName.substring(root.length() + 1);
-        return knows(name) ? name : uses.keySet().stream()
-                .filter(part -> part.endsWith(".*") && (name + ".").startsWith(part.substring(0, part.length() - 1)))
-                .findFirst()
-                .orElse(name);
+        return knows(name)
+                ? name
+                : uses.keySet().stream()
+                        .filter(part ->
+                                part.endsWith(".*") && (name + ".").startsWith(part.substring(0, part.length() - 1)))
+                        .findFirst()
+                        .orElse(name);
     }
 
     String fullName(String name) {

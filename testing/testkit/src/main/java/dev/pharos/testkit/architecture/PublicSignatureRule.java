@@ -1,13 +1,13 @@
 package dev.pharos.testkit.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.domain.properties.HasModifiers;
+import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.CanBeAnnotated;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import java.util.ArrayList;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What users can see of a library names nothing that is in an {@code internal} package, or marked {@code Internal}. */
 final class PublicSignatureRule implements ArchitectureRule {
@@ -35,7 +35,9 @@ final class PublicSignatureRule implements ArchitectureRule {
     }
 
     private static boolean isApi(JavaClass type) {
-        return isVisible(type) && !isInternal(type) && type.getEnclosingClass().map(PublicSignatureRule::isApi).orElse(true);
+        return isVisible(type)
+                && !isInternal(type)
+                && type.getEnclosingClass().map(PublicSignatureRule::isApi).orElse(true);
     }
 
     private static boolean isInternal(JavaClass type) {
@@ -43,7 +45,8 @@ final class PublicSignatureRule implements ArchitectureRule {
     }
 
     private static boolean isVisible(HasModifiers element) {
-        return element.getModifiers().contains(JavaModifier.PUBLIC) || element.getModifiers().contains(JavaModifier.PROTECTED);
+        return element.getModifiers().contains(JavaModifier.PUBLIC)
+                || element.getModifiers().contains(JavaModifier.PROTECTED);
     }
 
     private static boolean isMarked(CanBeAnnotated element) {

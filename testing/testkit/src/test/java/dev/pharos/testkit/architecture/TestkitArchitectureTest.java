@@ -11,6 +11,7 @@ class TestkitArchitectureTest {
             .allow("report")
             .allow("tls")
             .allow("port")
+            .allow("await")
             .allow("etcd", "port")
             .allow("history")
             .allow("linearizability", "history")

@@ -1,7 +1,7 @@
 package dev.pharos.wire.internal.budget;
 
-import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.ExponentialBackoff;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;

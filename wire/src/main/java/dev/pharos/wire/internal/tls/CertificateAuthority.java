@@ -1,8 +1,8 @@
 package dev.pharos.wire.internal.tls;
-import dev.pharos.wire.internal.DurableFiles;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -161,6 +161,9 @@ public record CertificateAuthority(Identity identity) {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        DurableFiles.replace(file, out -> out.write(content), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        DurableFiles.replace(
+                file,
+                out -> out.write(content),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 }

@@ -1,17 +1,17 @@
 package dev.pharos.wire.internal.tls;
 
 import io.grpc.netty.GrpcSslContexts;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
-import java.util.List;
-import java.util.stream.Stream;
-import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * How a program connects with TLS: the PEM files, and what it demands of the server.
@@ -35,7 +35,9 @@ public record ClientTls(
     }
 
     public List<Path> files() {
-        return Stream.of(authorities, certificate, key).flatMap(Optional::stream).toList();
+        return Stream.of(authorities, certificate, key)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /**
@@ -53,7 +55,9 @@ public record ClientTls(
      * @throws IllegalArgumentException if they can't be used
      */
     public SSLSocketFactory loadForSockets() {
-        return ((JdkSslContext) load(SslContextBuilder.forClient().sslProvider(SslProvider.JDK))).context().getSocketFactory();
+        return ((JdkSslContext) load(SslContextBuilder.forClient().sslProvider(SslProvider.JDK)))
+                .context()
+                .getSocketFactory();
     }
 
     private SslContext load(SslContextBuilder builder) {

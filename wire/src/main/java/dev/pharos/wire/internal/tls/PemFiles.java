@@ -1,6 +1,4 @@
 package dev.pharos.wire.internal.tls;
-import java.security.cert.CRLException;
-import java.security.cert.CRL;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -13,6 +11,8 @@ import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CRL;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -93,7 +93,8 @@ public final class PemFiles {
      */
     public static List<CRL> loadRevocationLists(Path file) {
         try {
-            List<CRL> lists = List.copyOf(CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(read(file))));
+            List<CRL> lists = List.copyOf(
+                    CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(read(file))));
             if (lists.isEmpty()) {
                 throw new CRLException("it is empty");
             }

@@ -1,6 +1,4 @@
 package dev.pharos.server.api.console.page;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.Event;
@@ -8,6 +6,8 @@ import dev.pharos.server.api.console.cluster.ClusterMonitor.MemberStatus;
 import dev.pharos.server.api.console.cluster.ClusterProblem;
 import dev.pharos.server.api.console.cluster.ClusterSnapshot;
 import dev.pharos.server.api.console.cluster.MemberReport;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.pharos.server.api.console.page;
-import dev.pharos.wire.registry.ServiceInstance;
 
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,8 +73,13 @@ final class PrometheusTargets {
                 .with(LABEL + "weight", Integer.toString(instance.weight()))
                 .with(LABEL + "zone", own.attributes().zone())
                 .with(LABEL + "version", own.attributes().version())
-                .with(LABEL + "tags", own.attributes().tags().isEmpty() ? "" : "," + String.join(",", own.attributes().tags()) + ",");
-        own.attributes().metadata()
+                .with(
+                        LABEL + "tags",
+                        own.attributes().tags().isEmpty()
+                                ? ""
+                                : "," + String.join(",", own.attributes().tags()) + ",");
+        own.attributes()
+                .metadata()
                 .forEach((name, value) -> labels.with(
                         LABEL + "metadata_" + INVALID_IN_LABEL.matcher(name).replaceAll("_"), value));
         return labels;

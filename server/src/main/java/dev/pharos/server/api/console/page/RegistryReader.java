@@ -1,28 +1,28 @@
 package dev.pharos.server.api.console.page;
-import java.util.function.Supplier;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.MalformedValueException;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.InstanceOverride;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.DiscoveryKeys;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.MalformedValueException;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Reads the registered instances, in the layout and the format of the discovery client. */
 final class RegistryReader {
     private static final int MAX_JSON_BYTES = 256 * 1024;
 
-private final KeyReader keys;
+    private final KeyReader keys;
     private final DiscoveryKeys layout;
 
     /**
@@ -39,7 +39,8 @@ private final KeyReader keys;
             Optional<EncodedKeyValue> overridePair,
             Optional<InstanceOverride> override) {
         private Optional<ServiceInstance> effective() {
-            return registered.map(own -> override.map(given -> given.applyTo(own)).orElse(own));
+            return registered.map(
+                    own -> override.map(given -> given.applyTo(own)).orElse(own));
         }
 
         String status() {
@@ -80,7 +81,8 @@ private final KeyReader keys;
 
     /** Returns the keys of a service, or of all services if the name is empty. */
     KeyRange rangeOf(String service) {
-        return KeyRange.prefix(Bytes.fromUtf8(service.isEmpty() ? layout.rootPrefix() : requested(() -> layout.servicePrefix(service))));
+        return KeyRange.prefix(Bytes.fromUtf8(
+                service.isEmpty() ? layout.rootPrefix() : requested(() -> layout.servicePrefix(service))));
     }
 
     KeyRange rangeOf(String service, KeyType type) {
@@ -120,7 +122,13 @@ private final KeyReader keys;
 
     private Instance toInstance(ParsedKey name, EncodedKeyValue pair) {
         Optional<EncodedKeyValue> override = keys.get(key(name, KeyType.OVERRIDE));
-        return new Instance(name.service(), name.id(), pair, decodeInstance(name, pair), override, override.flatMap(RegistryReader::decodeOverride));
+        return new Instance(
+                name.service(),
+                name.id(),
+                pair,
+                decodeInstance(name, pair),
+                override,
+                override.flatMap(RegistryReader::decodeOverride));
     }
 
     static Optional<InstanceOverride> decodeOverride(EncodedKeyValue pair) {
@@ -133,7 +141,8 @@ private final KeyReader keys;
 
     Map<String, String> settingsOf(String service) {
         return keys.get(settingsKey(service))
-                .flatMap(pair -> unlessMalformed(() -> DiscoveryJsonCodec.decodeSettings(pair.value()).values()))
+                .flatMap(pair -> unlessMalformed(
+                        () -> DiscoveryJsonCodec.decodeSettings(pair.value()).values()))
                 .orElse(Map.of());
     }
 

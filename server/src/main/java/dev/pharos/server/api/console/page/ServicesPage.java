@@ -1,15 +1,15 @@
 package dev.pharos.server.api.console.page;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.InstanceStatus;
-import dev.pharos.wire.registry.InstanceOverride;
-import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
-import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.server.api.console.cluster.DeletionLog.Cause;
 import dev.pharos.server.api.console.cluster.DeletionLog.Deletion;
 import dev.pharos.server.api.console.page.RegistryReader.Instance;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
+import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -151,7 +151,10 @@ final class ServicesPage {
                 "status=" + instance.status(),
                 "weight=" + instance.weight()));
         instance.registered().ifPresent(own -> {
-            labels.addAll(List.of("host=" + own.host(), "zone=" + own.attributes().zone(), "version=" + own.attributes().version()));
+            labels.addAll(List.of(
+                    "host=" + own.host(),
+                    "zone=" + own.attributes().zone(),
+                    "version=" + own.attributes().version()));
             own.attributes().tags().forEach(tag -> labels.add("tag=" + tag));
             own.attributes().metadata().forEach((name, value) -> labels.add(name + "=" + value));
         });
@@ -160,7 +163,8 @@ final class ServicesPage {
     }
 
     private JsonObjectBuilder describe(Instance instance) {
-        JsonObjectBuilder json = describe(new ParsedKey(instance.service(), KeyType.INSTANCE, instance.id()), instance.overridePair())
+        JsonObjectBuilder json = describe(
+                        new ParsedKey(instance.service(), KeyType.INSTANCE, instance.id()), instance.overridePair())
                 .with("key", request.show(instance.pair().key()))
                 .with("status", instance.status())
                 .with("weight", instance.weight())
@@ -209,8 +213,9 @@ final class ServicesPage {
         List<JsonObjectBuilder> overrides = new ArrayList<>();
         request.keys().scan(registry.rangeOf(service, KeyType.OVERRIDE), pair -> {
             registry.parse(pair.key(), KeyType.OVERRIDE)
-                    .filter(name ->
-                            request.keys().get(registry.key(name, KeyType.INSTANCE)).isEmpty())
+                    .filter(name -> request.keys()
+                            .get(registry.key(name, KeyType.INSTANCE))
+                            .isEmpty())
                     .ifPresent(name -> overrides.add(describe(name, Optional.of(pair))));
             return overrides.size() < MAX_INSTANCES
                     && !request.isFull()
@@ -223,7 +228,8 @@ final class ServicesPage {
         return request.keys().changes(registry.rangeOf(service), MAX_CHANGES).stream()
                 .filter(change -> change.isCreate() || change.kind() == Event.Kind.DELETE)
                 .takeWhile(change -> !request.isFull())
-                .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).map(name -> describe(change, name)).stream())
+                .flatMap(change ->
+                        registry.parse(change.key(), KeyType.INSTANCE).map(name -> describe(change, name)).stream())
                 .limit(MAX_EVENTS)
                 .toList();
     }
@@ -239,7 +245,9 @@ final class ServicesPage {
                 .with("time", request.timeOf(change.revision()))
                 .with(
                         "cause",
-                        change.isCreate() ? "registered" : causeOfDeparture(change, name, deletion.map(Deletion::cause)))
+                        change.isCreate()
+                                ? "registered"
+                                : causeOfDeparture(change, name, deletion.map(Deletion::cause)))
                 .with("user", deletion.map(Deletion::user).filter(user -> !user.isEmpty()));
     }
 

@@ -2,10 +2,10 @@ package dev.pharos.server.cluster.peer.connection;
 
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftMessage.Append;
-import dev.pharos.server.network.http.ExchangeListener;
-import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.CloseMode;
 import dev.pharos.server.cluster.peer.connection.PeerStreamWriter.OfferResult;
+import dev.pharos.server.network.http.ExchangeListener;
+import dev.pharos.server.network.http.HttpServerExchange;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;

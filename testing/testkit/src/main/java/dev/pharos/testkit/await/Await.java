@@ -1,6 +1,4 @@
-package dev.pharos.server;
-
-import static org.assertj.core.api.Assertions.fail;
+package dev.pharos.testkit.await;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -19,11 +17,15 @@ public final class Await {
         boolean isTrue() throws E;
     }
 
+    public static <E extends Exception> void until(Condition<E> condition) throws E {
+        until("see the stack trace", condition);
+    }
+
     public static <E extends Exception> void until(String description, Condition<E> condition) throws E {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.isTrue()) {
             if (System.nanoTime() - deadline > 0) {
-                fail("timed out while waiting: " + description);
+                throw new AssertionError("timed out while waiting: " + description);
             }
             LockSupport.parkNanos(POLL_INTERVAL_NANOS);
         }
