@@ -1,7 +1,9 @@
 /**
- * {@link dev.pharos.client.Client}, the entry point, and its builder.
- *
- * <p>Threads: a client is thread-safe, a builder is not.
+ * A client for Pharos and etcd. Begin with {@link dev.pharos.client.Client}, one for each application: it leads to
+ * {@linkplain dev.pharos.client.kv keys}, {@linkplain dev.pharos.client.watch watches} and {@linkplain
+ * dev.pharos.client.lease leases}. Its builder takes {@link dev.pharos.client.Credentials} and {@link
+ * dev.pharos.client.TlsOptions}. Locks and service discovery are in {@code pharos-recipes} and {@code
+ * pharos-discovery-client}.
  */
 @NullMarked
 package dev.pharos.client;

@@ -1,7 +1,6 @@
 /**
- * Access to keys: blocking ({@code Kv}) and asynchronous ({@code AsyncKv}), with the requests {@code Get}, {@code Put},
- * {@code Delete} and {@code Txn} and their results. {@code KvRpc} offers the same with protobuf messages, for tools
- * that show or forward the servers' responses.
+ * Access to keys: blocking ({@link dev.pharos.client.kv.Kv}) and asynchronous ({@link dev.pharos.client.kv.AsyncKv}), with the requests {@link dev.pharos.client.kv.Get}, {@link dev.pharos.client.kv.Put},
+ * {@link dev.pharos.client.kv.Delete} and {@link dev.pharos.client.kv.Txn} and their results.
  */
 @NullMarked
 package dev.pharos.client.kv;

@@ -1,8 +1,6 @@
 /**
- * The gRPC methods for administration (members, maintenance, authentication), and for the locks and elections that
- * servers implement.
- *
- * <p>Threads: thread-safe; futures complete on the network thread.
+ * <b>Experimental:</b> etcd's gRPC methods with their protobuf messages, for administration (members, maintenance,
+ * users) and for tools that show the servers' responses. Thread-safe; futures complete on the network thread.
  */
 @NullMarked
 package dev.pharos.client.rpc;

@@ -1,5 +1,7 @@
 /**
- * The data of services: instances, operators' overrides and settings, with their keys and JSON values in the registry.
+ * The state of a service as a client sees it, and filters of its instances.
+ *
+ * @see dev.pharos.wire.registry.ServiceInstance
  */
 @NullMarked
 package dev.pharos.discovery.model;

@@ -9,8 +9,6 @@
  *   _etcd-client-ssl[-NAME]._tcp.DOMAIN    client addresses of the members, with TLS
  *   _etcd-client[-NAME]._tcp.DOMAIN        client addresses of the members, without TLS
  * </pre>
- *
- * <p>{@link dev.pharos.wire.dns.HostHeader} protects loopback listeners against DNS rebinding.
  */
 @NullMarked
 package dev.pharos.wire.internal.dns;
