@@ -86,7 +86,7 @@
     <test.forks>3</test.forks>
     <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
     <tests.left.out>
-      Not run: the long tests (mvn -Pfull verify), the static checks (mvn -Pchecks test-compile), and .ci/nightly.
+      Not run: the long tests (mvn -Pfull verify), the static checks (mvn -Pchecks compile), and .ci/nightly.
     </tests.left.out>
     <maven.test.skip>false</maven.test.skip>
     <campaign>false</campaign>

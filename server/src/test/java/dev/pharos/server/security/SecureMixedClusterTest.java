@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of etcd and Pharos with mutual TLS between the members, and with authentication enabled. */
-@Tag("long")
+@Tag("nightly")
 @Timeout(180)
 class SecureMixedClusterTest {
     private static final String APP = "permType: READWRITE key: 'app/' range_end: 'app0'";

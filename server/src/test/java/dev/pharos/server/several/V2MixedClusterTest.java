@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the v2 tree in clusters of Pharos and a real etcd. {@code -Dpharos.etcd=PROGRAM} selects the release. */
 @Timeout(240)
-@Tag("long")
+@Tag("nightly")
 class V2MixedClusterTest {
     private static final String[] FLAGS = {
         "--strict-reconfig-check=false", "--heartbeat-interval=50", "--election-timeout=500"
