@@ -124,6 +124,7 @@
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.6</jetcd.version>
     <selenium.version>4.53.0</selenium.version>
@@ -323,6 +324,11 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>
