@@ -21,32 +21,20 @@ final class ArchitectureTest {
             .allow("etcdutl.command", sharedAnd("etcdutl.console", "etcdutl.output", "etcdutl.datadir"))
             .allow("etcdutl", sharedAnd("etcdutl.console", "etcdutl.command"))
             .allow("etcdutl.training", sharedAnd("etcdutl.console", "etcdutl"))
-            .allow("etcdctl.info", SHARED)
-            .allow("etcdctl.key", SHARED)
-            .allow("etcdctl.lease", SHARED)
-            .allow("etcdctl.member", SHARED)
-            .allow("etcdctl.endpoint", SHARED)
-            .allow("etcdctl.watch", sharedAnd("etcdctl.key"))
-            .allow("etcdctl.mirror", sharedAnd("etcdctl.key"))
-            .allow("etcdctl.auth", sharedAnd("etcdctl.key"))
-            .allow("etcdctl.check", sharedAnd("etcdctl.key"))
-            .allow("etcdctl.lock", sharedAnd("etcdctl.key"))
+            .allow("etcdctl.data", SHARED)
+            .allow("etcdctl.admin", SHARED)
+            .allow("etcdctl.auth", sharedAnd("etcdctl.data"))
+            .allow("etcdctl.check", sharedAnd("etcdctl.data"))
             .allow("v2.client", "text")
-            .allow("v2.migration", sharedAnd("etcdctl.key", "v2.client"))
+            .allow("v2.migration", sharedAnd("etcdctl.data", "v2.client"))
             .allow("v2", sharedAnd("etcdutl.console", "etcdutl.datadir", "v2.client"))
             .allow(
                     "etcdctl",
                     sharedAnd(
-                            "etcdctl.info",
-                            "etcdctl.key",
-                            "etcdctl.lease",
-                            "etcdctl.member",
-                            "etcdctl.endpoint",
-                            "etcdctl.watch",
-                            "etcdctl.mirror",
+                            "etcdctl.data",
+                            "etcdctl.admin",
                             "etcdctl.auth",
                             "etcdctl.check",
-                            "etcdctl.lock",
                             "v2",
                             "v2.migration"))
             .allow("services.registry")

@@ -2,8 +2,8 @@ package dev.pharos.cli.etcdctl.auth;
 
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.runtime.ExitException;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.pharos.cli.etcdctl.auth;
 
 import dev.pharos.cli.arguments.CommandSyntax;
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;

@@ -1,7 +1,7 @@
 package dev.pharos.cli.etcdctl.check;
 
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;

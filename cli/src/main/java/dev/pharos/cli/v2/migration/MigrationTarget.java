@@ -1,8 +1,8 @@
 package dev.pharos.cli.v2.migration;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments;
-import dev.pharos.cli.etcdctl.key.KeyRangeArguments.RawKeyRange;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments;
+import dev.pharos.cli.etcdctl.data.KeyRangeArguments.RawKeyRange;
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;

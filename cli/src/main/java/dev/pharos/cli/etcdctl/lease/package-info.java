@@ -1,7 +1,0 @@
-/**
- * Commands for leases.
- */
-@NullMarked
-package dev.pharos.cli.etcdctl.lease;
-
-import org.jspecify.annotations.NullMarked;
