@@ -54,7 +54,7 @@ final class AgentOptions implements AgentCommand {
     String zone;
 
     @Option(names = "--http-addr", paramLabel = "HOST:PORT", description = "loopback address of the HTTP API, or off")
-    String httpAddress = "127.0.0.1:23791";
+    String httpAddress = "127.0.0.1:23780";
 
     @Option(names = "--dns-addr", paramLabel = "HOST:PORT", description = "address for DNS over UDP and TCP, or off")
     String dnsAddress = "127.0.0.1:8600";

@@ -30,13 +30,7 @@ final class ArchitectureTest {
             .allow("v2", sharedAnd("etcdutl.console", "etcdutl.datadir", "v2.client"))
             .allow(
                     "etcdctl",
-                    sharedAnd(
-                            "etcdctl.data",
-                            "etcdctl.admin",
-                            "etcdctl.auth",
-                            "etcdctl.check",
-                            "v2",
-                            "v2.migration"))
+                    sharedAnd("etcdctl.data", "etcdctl.admin", "etcdctl.auth", "etcdctl.check", "v2", "v2.migration"))
             .allow("services.registry")
             .allow("services.output", "output", "services.registry")
             .allow("services", sharedAnd("services.registry", "services.output"))

@@ -71,6 +71,11 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return new DiscoveryClient(Client.fromEnvironment(), true, DiscoveryOptions.defaults());
     }
 
+    /** Uses an existing client, such as one with TLS and credentials, with the default options. */
+    public static DiscoveryClient of(Client client) {
+        return of(client, DiscoveryOptions.defaults());
+    }
+
     /** Creates a discovery client on top of the application's etcd client, which stays open when this one is closed. */
     public static DiscoveryClient of(Client client, DiscoveryOptions options) {
         return new DiscoveryClient(client, false, options);

@@ -1,4 +1,4 @@
-/** What all modules share. This package has only the version of Pharos. */
+/** The version of Pharos, and the mark of what is not API. */
 @NullMarked
 package dev.pharos.wire;
 

@@ -1,17 +1,6 @@
 /**
- * {@link dev.pharos.client.lease.Leases} and its asynchronous variant; {@link dev.pharos.client.lease.KeepAliveLease},
- * which knows how long it is certainly valid; and the stream over which all leases are renewed.
- *
- * <pre>
- *   Leases --keepAlive--&gt; KeepAliveLease          (how long it is valid)
- *                             ^
- *                             | check
- *                      RenewalScheduler --enqueue--&gt; RenewalQueue --send--&gt; RenewalStream
- *                           (when)                     (order)              (one stream)
- * </pre>
- *
- * <p>Threads: thread-safe. Renewals are scheduled and sent on the event loop; nothing runs before the first lease.
- * Listeners are called on callback threads.
+ * {@link dev.pharos.client.lease.Leases} grants and revokes leases. A {@link dev.pharos.client.lease.KeepAliveLease} is
+ * renewed by the client, and knows how long it is certainly valid. Thread-safe; listeners run on callback threads.
  */
 @NullMarked
 package dev.pharos.client.lease;

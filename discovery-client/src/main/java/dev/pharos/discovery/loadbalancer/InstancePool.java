@@ -1,6 +1,5 @@
 package dev.pharos.discovery.loadbalancer;
 
-import dev.pharos.wire.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -9,10 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * The instances among which a {@link LoadBalancingStrategy} chooses; at least one. Immutable.
- *
- * @hidden
  */
-@Internal
 public final class InstancePool {
     private static final double DOUBLE_UNIT = 0x1.0p-53;
 

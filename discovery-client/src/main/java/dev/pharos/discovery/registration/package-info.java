@@ -1,6 +1,6 @@
 /**
  * Registration of instances: the request ({@code RegistrationRequest}), the registered instance ({@code Registration}),
- * and the detection of its address and port ({@code AddressDetector}).
+ * and the detection of its address and port ({@code AdvertisedAddress}).
  *
  * <pre>
  *   PENDING --written--&gt; REGISTERED --no server answers--&gt; UNCERTAIN --lease expired--&gt; LOST

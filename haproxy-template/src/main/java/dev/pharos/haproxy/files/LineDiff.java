@@ -3,13 +3,18 @@ package dev.pharos.haproxy.files;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.patch.AbstractDelta;
+import com.github.difflib.patch.ChangeDelta;
+import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.Patch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The difference between the lines of two texts. */
 public final class LineDiff {
     private static final int CONTEXT = 2;
+    /** The time grows with the square of the changes, so beyond this the texts count as wholly different. */
+    private static final int MAX_NEW_LINES = 2000;
 
     /** @param number counted from 1 */
     public record Line(int number, String text) {}
@@ -37,6 +42,14 @@ public final class LineDiff {
     }
 
     private static Patch<String> compare(String before, String after) {
-        return DiffUtils.diff(before.lines().toList(), after.lines().toList());
+        List<String> old = before.lines().toList();
+        List<String> fresh = after.lines().toList();
+        Set<String> known = Set.copyOf(old);
+        if (fresh.stream().filter(line -> !known.contains(line)).count() <= MAX_NEW_LINES) {
+            return DiffUtils.diff(old, fresh);
+        }
+        Patch<String> whole = new Patch<>();
+        whole.addDelta(new ChangeDelta<>(new Chunk<>(0, old), new Chunk<>(0, fresh)));
+        return whole;
     }
 }

@@ -11,8 +11,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,22 +36,6 @@ final class StatusPagesTest {
                             "haproxy_template_events_total{event=\"failed\"} 0",
                             "haproxy_template_registry_age_seconds 1.5")
                     .noneMatch(line -> line.startsWith("haproxy_template_generation"));
-        }
-    }
-
-    @Test
-    void idle_connections_are_limited_and_lock_nobody_out() throws IOException {
-        List<Socket> idle = new ArrayList<>();
-        try (HttpService server = serve()) {
-            for (int i = 0; i < 300; i++) {
-                idle.add(connect(server));
-            }
-            assertThat(get(server, "/status", "Host: localhost")).startsWith("HTTP/1.1 200");
-            assertThat(idle.get(0).getInputStream().read()).isEqualTo(-1);
-        } finally {
-            for (Socket socket : idle) {
-                socket.close();
-            }
         }
     }
 

@@ -1,6 +1,6 @@
 /**
  * {@code DistributedLock}, {@code DistributedReadWriteLock} and {@code DistributedSemaphore}, and the {@code
- * LockHandle} that each of them returns. A {@code LockAcquisition} is one way to acquire a lock.
+ * LockHandle} that each of them returns.
  *
  * <p>Threads: any thread may call. Methods whose names end in {@code Async} don't block, and a waiting call uses no
  * thread.

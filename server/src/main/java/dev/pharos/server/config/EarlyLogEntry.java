@@ -5,7 +5,7 @@ import dev.pharos.server.observation.log.LogLevel;
 import java.util.List;
 
 /** A log entry that was created before the log was open. */
-record EarlyLogEntry(LogLevel level, String message, List<LogField> fields) {
+public record EarlyLogEntry(LogLevel level, String message, List<LogField> fields) {
     public EarlyLogEntry {
         fields = List.copyOf(fields);
     }

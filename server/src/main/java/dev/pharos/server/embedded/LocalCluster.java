@@ -2,6 +2,7 @@ package dev.pharos.server.embedded;
 
 import dev.pharos.server.KvServer;
 import dev.pharos.server.config.ServerStartException;
+import dev.pharos.wire.Internal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,7 +187,12 @@ public final class LocalCluster implements AutoCloseable {
         return member(0).peerUrl();
     }
 
-    /** The first member. */
+    /**
+     * The first member.
+     *
+     * @hidden
+     */
+    @Internal
     public KvServer server() {
         return member(0).server();
     }

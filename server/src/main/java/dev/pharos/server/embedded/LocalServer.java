@@ -6,6 +6,7 @@ import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.Internal;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,7 +79,9 @@ public final class LocalServer {
      * Returns the running server.
      *
      * @throws IllegalStateException if the member isn't running
+     * @hidden
      */
+    @Internal
     public KvServer server() {
         KvServer running = server;
         if (running == null) {

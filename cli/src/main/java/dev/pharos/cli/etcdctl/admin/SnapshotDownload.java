@@ -126,7 +126,6 @@ final class SnapshotDownload {
         return new SavedSnapshot(written, version);
     }
 
-    /** Makes the rename durable. */
     private void deletePart() {
         try {
             Files.deleteIfExists(part);

@@ -48,11 +48,12 @@ public final class DataDirCopy {
         }
 
         Path unfinishedMember() {
-            return AtomicFiles.unfinished(member());
+            return UnfinishedFiles.unfinished(member());
         }
 
         Path unfinishedWal() {
-            return walDir.map(AtomicFiles::unfinished).orElse(unfinishedMember().resolve(WAL));
+            return walDir.map(UnfinishedFiles::unfinished)
+                    .orElse(unfinishedMember().resolve(WAL));
         }
     }
 
@@ -119,8 +120,8 @@ public final class DataDirCopy {
         if (to.walDir().isPresent()) {
             requireUnused(to.walDir().get());
         }
-        AtomicFiles.delete(to.unfinishedMember());
-        AtomicFiles.delete(to.unfinishedWal());
+        UnfinishedFiles.delete(to.unfinishedMember());
+        UnfinishedFiles.delete(to.unfinishedWal());
         boolean done = false;
         try {
             copyAll();
@@ -128,14 +129,14 @@ public final class DataDirCopy {
         } finally {
             progress.clear();
             if (!done) {
-                AtomicFiles.delete(to.unfinishedMember());
-                AtomicFiles.delete(to.unfinishedWal());
+                UnfinishedFiles.delete(to.unfinishedMember());
+                UnfinishedFiles.delete(to.unfinishedWal());
             }
         }
     }
 
     private static void requireUnused(Path directory) throws IOException {
-        if (!AtomicFiles.isUnused(directory)) {
+        if (!UnfinishedFiles.isUnused(directory)) {
             throw ExitException.error(GoStrings.quote(directory.toString()) + " not empty or could not be read");
         }
     }
@@ -145,9 +146,9 @@ public final class DataDirCopy {
         Path member = to.unfinishedMember();
         Map<Path, Long> sizes = sizes();
         totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
-        AtomicFiles.create(member);
+        UnfinishedFiles.create(member);
         try {
-            for (String name : AtomicFiles.names(from.member())) {
+            for (String name : UnfinishedFiles.names(from.member())) {
                 if (!name.equals(WAL)) {
                     copy(from.member().resolve(name), member.resolve(name));
                 }
@@ -179,7 +180,7 @@ public final class DataDirCopy {
 
     private static void addSizes(Path path, Map<Path, Long> sizes) throws IOException {
         if (Files.isDirectory(path)) {
-            for (String name : AtomicFiles.names(path)) {
+            for (String name : UnfinishedFiles.names(path)) {
                 addSizes(path.resolve(name), sizes);
             }
         } else {
@@ -191,8 +192,8 @@ public final class DataDirCopy {
     /** Follows symbolic links, with which a log is often put on a disk of its own. */
     private void copy(Path source, Path target) throws IOException {
         if (Files.isDirectory(source)) {
-            AtomicFiles.create(target);
-            for (String name : AtomicFiles.names(source)) {
+            UnfinishedFiles.create(target);
+            for (String name : UnfinishedFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
             }
             DurableFiles.syncFolder(target);

@@ -22,8 +22,8 @@ final class DatabaseRewrite {
      */
     static long run(Path database, Function<BoltDatabase, List<BucketRows>> content, ProgressLine progress)
             throws IOException {
-        Path unfinished = AtomicFiles.unfinished(database);
-        AtomicFiles.delete(unfinished);
+        Path unfinished = UnfinishedFiles.unfinished(database);
+        UnfinishedFiles.delete(unfinished);
         boolean done = false;
         try {
             long size = DatabaseFileReader.read(
@@ -34,7 +34,7 @@ final class DatabaseRewrite {
             return size;
         } finally {
             if (!done) {
-                AtomicFiles.delete(unfinished);
+                UnfinishedFiles.delete(unfinished);
             }
         }
     }

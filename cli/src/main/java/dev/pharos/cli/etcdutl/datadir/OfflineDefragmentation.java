@@ -92,7 +92,7 @@ public final class OfflineDefragmentation {
             return Files.size(storage);
         }
         long sum = 0;
-        for (String name : AtomicFiles.names(storage)) {
+        for (String name : UnfinishedFiles.names(storage)) {
             sum += Files.size(storage.resolve(name));
         }
         return sum;

@@ -78,7 +78,7 @@ public final class SnapshotRestore {
     }
 
     private void requireUnusedDirectories() throws IOException {
-        if (!AtomicFiles.isUnused(options.dataDir())) {
+        if (!UnfinishedFiles.isUnused(options.dataDir())) {
             throw ExitException.error(
                     "data-dir " + GoStrings.quote(options.dataDir().toString()) + " not empty or could not be read");
         }
@@ -115,7 +115,7 @@ public final class SnapshotRestore {
 
     private void write(RestoredCluster cluster) throws IOException {
         Path snapshots = unfinishedMember().resolve("snap");
-        AtomicFiles.create(snapshots);
+        UnfinishedFiles.create(snapshots);
         DatabaseFileReader.read(snapshot, db -> {
             writeDatabase(db, cluster, snapshots.resolve("db"));
             return cluster;
@@ -171,7 +171,7 @@ public final class SnapshotRestore {
             done = true;
         } finally {
             if (!done && options.walDir().isPresent()) {
-                AtomicFiles.delete(options.walDir().get());
+                UnfinishedFiles.delete(options.walDir().get());
             }
         }
         DurableFiles.syncFolder(options.dataDir().toAbsolutePath().resolveSibling("."));
@@ -182,18 +182,18 @@ public final class SnapshotRestore {
     }
 
     private Path unfinishedMember() {
-        return AtomicFiles.unfinished(member());
+        return UnfinishedFiles.unfinished(member());
     }
 
     private Path unfinishedWal() {
         return options.walDir()
-                .map(AtomicFiles::unfinished)
+                .map(UnfinishedFiles::unfinished)
                 .orElse(unfinishedMember().resolve("wal"));
     }
 
     private void deleteUnfinished() throws IOException {
-        AtomicFiles.delete(unfinishedMember());
-        AtomicFiles.delete(unfinishedWal());
+        UnfinishedFiles.delete(unfinishedMember());
+        UnfinishedFiles.delete(unfinishedWal());
     }
 
     private void log(String message) {

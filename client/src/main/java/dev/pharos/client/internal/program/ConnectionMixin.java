@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
 /** The {@link ConnectionFlags} as a mixin for picocli. */
+@Command
 public final class ConnectionMixin {
     private final List<OptionSpec> options = new ArrayList<>();
 

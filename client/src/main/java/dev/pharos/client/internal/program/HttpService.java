@@ -1,41 +1,52 @@
 package dev.pharos.client.internal.program;
 
-import dev.pharos.wire.internal.CompletionCause;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP/1.1 server of the programs. It answers one request on each connection, and refuses those of web pages.
@@ -95,9 +106,9 @@ public final class HttpService implements AutoCloseable {
                         connection
                                 .pipeline()
                                 .addLast(
-                                        new HttpServerCodec(),
-                                        new HttpObjectAggregator(MAX_BODY_BYTES),
-                                        new Exchange(handler));
+                                        new HttpRequestDecoder(),
+                                        new HttpResponseEncoder(),
+                                        new Exchange(handler, MAX_BODY_BYTES));
                     }
                 })
                 .bind(address)
@@ -127,7 +138,7 @@ public final class HttpService implements AutoCloseable {
 
     /** Serves a request without a body on a connection of another listener, which must limit their number. */
     public static void serve(ChannelPipeline pipeline, Handler handler) {
-        pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(0), new Exchange(handler));
+        pipeline.addLast(new HttpRequestDecoder(), new HttpResponseEncoder(), new Exchange(handler, 0));
     }
 
     public int port() {
@@ -139,47 +150,85 @@ public final class HttpService implements AutoCloseable {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
-    private static final class Exchange extends SimpleChannelInboundHandler<FullHttpRequest> {
+    /** Netty's aggregator is of no use here: it refuses requests by itself, without end, even if nobody reads. */
+    private static final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
         private final Handler handler;
-        private boolean hasRequest;
+        private final int maxBodyBytes;
+        private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+        private @Nullable HttpRequest head;
+        private boolean isAnswered;
 
-        Exchange(Handler handler) {
+        Exchange(Handler handler, int maxBodyBytes) {
             this.handler = handler;
+            this.maxBodyBytes = maxBodyBytes;
         }
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
+            // Tools such as nc end their side after the request, and still want the answer.
+            ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             Future<?> timeout = ctx.executor().schedule((Runnable) ctx::close, CONNECTION_SECONDS, TimeUnit.SECONDS);
             ctx.channel().closeFuture().addListener(closed -> timeout.cancel(false));
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext ctx, FullHttpRequest request) {
-            if (hasRequest) {
-                ctx.channel().config().setAutoRead(false);
-                return;
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof ChannelInputShutdownEvent && !isAnswered) {
+                ctx.close();
             }
-            hasRequest = true;
-            reply(ctx, request)
-                    .exceptionally(failure -> Reply.text(503, "the request has failed: " + CompletionCause.of(failure)))
-                    .thenAccept(reply -> ctx.writeAndFlush(encode(reply)).addListener(ChannelFutureListener.CLOSE));
         }
 
-        private CompletableFuture<Reply> reply(ChannelHandlerContext ctx, FullHttpRequest request) {
-            if (isFromWebPage(ctx, request.headers())) {
-                return CompletableFuture.completedFuture(
-                        Reply.text(403, "this port is for programs; call it as localhost, and not from a web page"));
+        @Override
+        protected void channelRead0(ChannelHandlerContext ctx, HttpObject part) {
+            if (isAnswered) {
+                ctx.channel().config().setAutoRead(false);
+            } else if (part.decoderResult().isFailure()) {
+                refuse(ctx, 400, "this is not a request in HTTP/1.1");
+            } else if (part instanceof HttpRequest request) {
+                head = request;
+                if (isFromWebPage(ctx, request.headers())) {
+                    refuse(ctx, 403, "this port is for programs; call it as localhost, and not from a web page");
+                } else if (HttpUtil.is100ContinueExpected(request)) {
+                    ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+                }
+            } else if (part instanceof HttpContent content) {
+                body.writeBytes(ByteBufUtil.getBytes(content.content()));
+                if (body.size() > maxBodyBytes) {
+                    refuse(ctx, 413, "a body may have " + maxBodyBytes + " bytes here");
+                } else if (content instanceof LastHttpContent) {
+                    handle(ctx, Objects.requireNonNull(head));
+                }
             }
-            if (request.decoderResult().isFailure()) {
-                return CompletableFuture.completedFuture(Reply.text(400, "this is not a request in HTTP/1.1"));
-            }
+        }
+
+        private void handle(ChannelHandlerContext ctx, HttpRequest request) {
             try {
-                String path = new QueryStringDecoder(request.uri()).path();
-                return handler.handle(new Request(
-                        request.method().name(), path, request.content().toString(StandardCharsets.UTF_8)));
+                String path = Objects.requireNonNullElse(new URI(request.uri()).getPath(), "");
+                answer(
+                        ctx,
+                        handler.handle(
+                                new Request(request.method().name(), path, body.toString(StandardCharsets.UTF_8))));
+            } catch (URISyntaxException malformed) {
+                refuse(ctx, 400, "the path is malformed: " + malformed.getReason());
+            } catch (RejectedExecutionException busy) {
+                refuse(ctx, 503, "too many requests are waiting; try again");
             } catch (RuntimeException failure) {
-                return CompletableFuture.failedFuture(failure);
+                answer(ctx, CompletableFuture.failedFuture(failure));
             }
+        }
+
+        private void refuse(ChannelHandlerContext ctx, int status, String reason) {
+            answer(ctx, CompletableFuture.completedFuture(Reply.text(status, reason)));
+        }
+
+        private void answer(ChannelHandlerContext ctx, CompletableFuture<Reply> reply) {
+            isAnswered = true;
+            reply.exceptionally(failure -> {
+                        System.getLogger(HttpService.class.getName())
+                                .log(System.Logger.Level.WARNING, "an HTTP request has failed: " + failure);
+                        return Reply.text(500, "the request has failed; the program's log has the reason");
+                    })
+                    .thenAccept(done -> ctx.writeAndFlush(encode(done)).addListener(ChannelFutureListener.CLOSE));
         }
 
         private static boolean isFromWebPage(ChannelHandlerContext ctx, HttpHeaders headers) {

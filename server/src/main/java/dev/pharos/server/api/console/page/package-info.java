@@ -4,7 +4,7 @@
  * describes them.
  *
  * <p>Pages only read, and only through a {@code KeyReader}, which hides what the user may not read. They know the key
- * layouts of the discovery client, the recipes and {@code haproxy-template} without using their code; the module {@code
+ * layouts of the recipes and {@code haproxy-template} without using their code; the module {@code
  * console-tests} checks that they agree.
  *
  * <p>Threads: pages block, so they run on the console's own threads. Each request belongs to one thread.

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The temporary names under which files and directories are created, before they are renamed. */
-final class AtomicFiles {
+final class UnfinishedFiles {
     /** The end of temporary names. Files with such names are deleted, so no other program may use it. */
     private static final String UNFINISHED = ".etcdutl-unfinished";
 
-    private AtomicFiles() {}
+    private UnfinishedFiles() {}
 
     /** The temporary name of a file or directory. */
     static Path unfinished(Path target) {
