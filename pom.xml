@@ -67,7 +67,8 @@
     <!-- Options of the compiler checks. Modules with generated sources and profiles can relax them. -->
     <lint>all,-processing</lint>
     <generated>.*/generated-(test-)?sources/.*</generated>
-    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${generated}</errorprone>
+    <!-- InvalidBlockTag doesn't know Javadoc's own tag @hidden. -->
+    <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${generated} -Xep:InvalidBlockTag:OFF</errorprone>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
 
     <!-- Selects tests by their tags; see docs/internals/testing.md. -->

@@ -20,6 +20,7 @@ final class ArchitectureTest {
             .allow("registration", "metrics", "internal", "model", "health")
             .allow(
                     PackageMap.ENTRANCE,
+                    "internal",
                     "metrics",
                     "model",
                     "admin",

@@ -1,9 +1,9 @@
 package dev.pharos.client.lease;
 
 import dev.pharos.client.internal.CallbackDispatcher;
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.wire.internal.text.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.pharos.client.model;
 
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.text.DurationText;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;

@@ -16,7 +16,7 @@ public final class LineDiff {
     /** The time grows with the square of the changes, so beyond this the texts count as wholly different. */
     private static final int MAX_NEW_LINES = 2000;
 
-    /** @param number counted from 1 */
+    /** A line with its number, counted from 1. */
     public record Line(int number, String text) {}
 
     private LineDiff() {}

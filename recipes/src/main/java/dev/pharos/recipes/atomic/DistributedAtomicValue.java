@@ -1,7 +1,6 @@
 package dev.pharos.recipes.atomic;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
@@ -11,6 +10,7 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.wire.internal.text.DurationText;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;

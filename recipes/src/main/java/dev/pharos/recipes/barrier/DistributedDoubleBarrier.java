@@ -1,11 +1,11 @@
 package dev.pharos.recipes.barrier;
 
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.internal.text.DurationText;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.pharos.recipes.election;
 
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Get.SortField;
@@ -12,6 +11,7 @@ import dev.pharos.recipes.internal.contention.HeadPosition;
 import dev.pharos.recipes.internal.contention.TimedFutures;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.internal.text.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.pharos.spring.coordination;
 
-import dev.pharos.client.internal.DurationText;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
+import dev.pharos.wire.internal.text.DurationText;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;

@@ -10,10 +10,6 @@ import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.channels.SocketChannel;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
-import java.security.cert.PKIXReason;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -272,19 +268,5 @@ final class V2Connection implements AutoCloseable {
             }
             return -1;
         }
-    }
-
-    /** Whether a handshake failed because no trusted CA has signed the certificate of the server. */
-    private static boolean isUnknownAuthority(Exception failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertPathValidatorException invalid) {
-                return invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
-                        || invalid.getReason() == BasicReason.INVALID_SIGNATURE;
-            }
-            if (cause instanceof CertPathBuilderException) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -40,7 +40,7 @@ public final class ConnectionMixin {
         return ConnectionFlags.of(given, System.getenv());
     }
 
-    /** @throws IOException if DNS has none, which is no mistake in the command line */
+    /** Returns the members. If DNS has none, that is no mistake in the command line, but an {@link IOException}. */
     public List<ConnectionFlags.Member> members() throws IOException {
         try {
             return values().members();

@@ -63,10 +63,10 @@ public final class HttpService implements AutoCloseable {
     /** Names that no web site can have; they protect a loopback listener against DNS rebinding. */
     private static final Pattern LOCAL_HOST = Pattern.compile("(localhost|127(\\.\\d+){3}|\\[::1])(:\\d+)?");
 
-    /** @param path decoded, and without the query */
+    /** A request. Its path is decoded, and has no query. */
     public record Request(String method, String path, String body) {}
 
-    /** @param body gets a line break at its end, if it has none */
+    /** A reply. Its body gets a line break at the end, if it has none. */
     public record Reply(int status, String contentType, String body) {
         public static Reply text(int status, String text) {
             return new Reply(status, "text/plain; charset=utf-8", text);

@@ -39,7 +39,7 @@ final class AccessRules {
     /**
      * The rule of one method.
      *
-     * @param check throws a {@link RequestRejectedException} if the caller may not make this request
+     * @param check throws a {@code RequestRejectedException} if the caller may not make this request
      * @param isRead whether the request only reads, so that it can still be refused when its response is ready
      * @param toStatus maps a refusal to the error for the client
      */

@@ -180,7 +180,7 @@ public final class ServerLog implements AutoCloseable {
                 new LogLine.Head(
                         LogLevel.WARN,
                         TIME.format(clock.instant().atZone(clock.getZone())),
-                        "logging/ServerLog.java",
+                        "log/ServerLog.java",
                         "dropped log lines, the output was not read in time"),
                 format,
                 (level, encoded) -> text.append(encoded));

@@ -40,7 +40,7 @@ class LogFormatTest {
                 .singleElement()
                 .asString()
                 .matches("\\{\"level\":\"info\",\"ts\":\"2026-01-02T15:04:05.123456Z\","
-                        + "\"caller\":\"logging/LogFormatTest.java:[0-9]+\","
+                        + "\"caller\":\"log/LogFormatTest.java:[0-9]+\","
                         + "\"msg\":\"ready to serve client requests\",\"address\":\"127.0.0.1:2379\",\"n\":7}");
     }
 
@@ -96,7 +96,7 @@ class LogFormatTest {
         log.info("plain").write();
         List<String> lines = lines(log);
         assertThat(lines.get(0))
-                .matches("2026-01-02T15:04:05.123456Z\twarn\tlogging/LogFormatTest.java:[0-9]+\t"
+                .matches("2026-01-02T15:04:05.123456Z\twarn\tlog/LogFormatTest.java:[0-9]+\t"
                         + "two\\\\nlines\t\\{\"a\": 1, \"b\": \"x\"}");
         assertThat(lines.get(1)).endsWith("\tplain");
     }

@@ -1,4 +1,4 @@
-package dev.pharos.client.internal;
+package dev.pharos.wire.internal.text;
 
 import java.time.Duration;
 import java.util.Locale;
