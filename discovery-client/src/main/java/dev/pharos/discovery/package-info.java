@@ -1,6 +1,4 @@
-/**
- * {@code DiscoveryClient}, the entry point to register and find services.
- */
+/** {@code DiscoveryClient}, the entry point to register and find services. */
 @NullMarked
 package dev.pharos.discovery;
 

@@ -1,6 +1,4 @@
-/**
- * The main class of {@code haproxy-template}, which keeps HAProxy in line with the registry.
- */
+/** The main class of {@code haproxy-template}, which keeps HAProxy in line with the registry. */
 @NullMarked
 package dev.pharos.haproxy;
 

@@ -1,6 +1,4 @@
-/**
- * The auto-configuration of the Spring Boot starter.
- */
+/** The auto-configuration of the Spring Boot starter. */
 @NullMarked
 package dev.pharos.spring;
 

@@ -1,6 +1,6 @@
 /**
- * Access to keys: blocking ({@link dev.pharos.client.kv.Kv}) and asynchronous ({@link dev.pharos.client.kv.AsyncKv}), with the requests {@link dev.pharos.client.kv.Get}, {@link dev.pharos.client.kv.Put},
- * {@link dev.pharos.client.kv.Delete} and {@link dev.pharos.client.kv.Txn} and their results.
+ * Access to keys: blocking ({@link Kv}) and asynchronous ({@link AsyncKv}), with the requests {@link Get}, {@link Put},
+ * {@link Delete} and {@link Txn} and their results.
  */
 @NullMarked
 package dev.pharos.client.kv;

@@ -1,6 +1,4 @@
-/**
- * Values and exceptions that the whole client uses: endpoints, keys with their values, and failed calls.
- */
+/** Values and exceptions that the whole client uses: endpoints, keys with their values, and failed calls. */
 @NullMarked
 package dev.pharos.client.model;
 

@@ -51,10 +51,6 @@ public record RunningHaproxyOptions(
         return new RunningHaproxyOptions(worker, reloader, other, reloadTimeout, updates);
     }
 
-    public RunningHaproxyOptions withReloadTimeout(Duration other) {
-        return new RunningHaproxyOptions(worker, reloader, drainTime, other, updates);
-    }
-
     public RunningHaproxyOptions withServers(ServerUpdates other) {
         return new RunningHaproxyOptions(worker, reloader, drainTime, reloadTimeout, other);
     }

@@ -1,4 +1,2 @@
-/**
- * Tests of backups, alone and with Debian's etcd. Also a randomly filled store and a real etcd for other tests.
- */
+/** Tests of backups, alone and with Debian's etcd. Also a randomly filled store and a real etcd for other tests. */
 package dev.pharos.kvstore.backup;

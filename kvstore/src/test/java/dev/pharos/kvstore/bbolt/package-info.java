@@ -1,6 +1,4 @@
-/**
- * The tests of {@code bbolt}.
- */
+/** The tests of {@code bbolt}. */
 @NullMarked
 package dev.pharos.kvstore.bbolt;
 

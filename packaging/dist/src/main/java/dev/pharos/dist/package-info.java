@@ -1,6 +1,4 @@
-/**
- * The build step that writes the container image.
- */
+/** The build step that writes the container image. */
 @NullMarked
 package dev.pharos.dist;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code check}.
- */
+/** The tests of {@code check}. */
 @NullMarked
 package dev.pharos.raft.check;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code log}. Some of them compare it with a plain list.
- */
+/** The tests of {@code log}. Some of them compare it with a plain list. */
 @NullMarked
 package dev.pharos.raft.log;
 

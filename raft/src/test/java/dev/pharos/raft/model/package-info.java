@@ -1,6 +1,4 @@
-/**
- * The tests of {@code model}.
- */
+/** The tests of {@code model}. */
 @NullMarked
 package dev.pharos.raft.model;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code quorum}. Most of them compare it with slower, more obvious definitions.
- */
+/** The tests of {@code quorum}. Most of them compare it with slower, more obvious definitions. */
 @NullMarked
 package dev.pharos.raft.quorum;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code replication}.
- */
+/** The tests of {@code replication}. */
 @NullMarked
 package dev.pharos.raft.replication;
 

@@ -47,8 +47,8 @@ record TopicKeys(String name) {
     }
 
     /**
-     * The offset of each consumer group: that of its last delivered message, followed by {@value #SET_BY_HAND} if it was
-     * set by hand.
+     * The offset of each consumer group: that of its last delivered message, followed by {@value #SET_BY_HAND} if it
+     * was set by hand.
      */
     String groupsPrefix() {
         return name + "/g/";

@@ -50,10 +50,6 @@ enum FlagType {
         return this == BOOL || this == IGNORED;
     }
 
-    boolean isInteger() {
-        return this == INT || this == INT64 || this == UINT || this == UINT32 || this == UINT64;
-    }
-
     /**
      * Checks the syntax of a value.
      *

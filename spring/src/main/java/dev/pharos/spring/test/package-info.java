@@ -1,6 +1,4 @@
-/**
- * {@code @PharosTest}, for the tests of applications.
- */
+/** {@code @PharosTest}, for the tests of applications. */
 @NullMarked
 package dev.pharos.spring.test;
 

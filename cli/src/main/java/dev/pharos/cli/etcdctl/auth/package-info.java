@@ -1,6 +1,4 @@
-/**
- * Commands for authentication, users, roles and permissions.
- */
+/** Commands for authentication, users, roles and permissions. */
 @NullMarked
 package dev.pharos.cli.etcdctl.auth;
 

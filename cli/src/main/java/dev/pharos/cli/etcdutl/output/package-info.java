@@ -1,6 +1,4 @@
-/**
- * The results of {@code etcdutl} and their formats, {@link dev.pharos.cli.etcdutl.output.EtcdutlFormat}.
- */
+/** The results of {@code etcdutl} and their formats, {@link dev.pharos.cli.etcdutl.output.EtcdutlFormat}. */
 @NullMarked
 package dev.pharos.cli.etcdutl.output;
 

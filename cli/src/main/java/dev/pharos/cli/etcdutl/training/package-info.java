@@ -1,6 +1,4 @@
-/**
- * A training run of {@code etcdutl}, in which the JVM records the classes for its archive.
- */
+/** A training run of {@code etcdutl}, in which the JVM records the classes for its archive. */
 @NullMarked
 package dev.pharos.cli.etcdutl.training;
 

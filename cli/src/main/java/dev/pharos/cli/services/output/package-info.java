@@ -1,6 +1,4 @@
-/**
- * Services and instances as text and as JSON.
- */
+/** Services and instances as text and as JSON. */
 @NullMarked
 package dev.pharos.cli.services.output;
 

@@ -1,5 +1,5 @@
 /**
- * Calls and streams to the cluster: {@link dev.pharos.client.internal.channel.ClusterChannel} with connections, TLS, auth tokens
+ * Calls and streams to the cluster: {@link ClusterChannel} with connections, TLS, auth tokens
  * and retries.
  *
  * <pre>

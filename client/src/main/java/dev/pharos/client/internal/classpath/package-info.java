@@ -1,5 +1,5 @@
 /**
- * {@link dev.pharos.client.internal.classpath.IncompatibleLibraryError}: detects gRPC, Netty and protobuf versions on the class
+ * {@link IncompatibleLibraryError}: detects gRPC, Netty and protobuf versions on the class
  * path that don't work together.
  */
 @NullMarked

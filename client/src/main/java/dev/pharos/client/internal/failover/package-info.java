@@ -1,5 +1,5 @@
 /**
- * The choice of the member that gets the calls. {@link dev.pharos.client.internal.failover.ActiveEndpoint} keeps one active
+ * The choice of the member that gets the calls. {@link ActiveEndpoint} keeps one active
  * member, replaces it when it stops serving and returns to the preferred one later.
  *
  * <pre>

@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * The HTTP/1.1 server of the programs. It answers one request on each connection, and refuses those of web pages.
  *
  * <p><b>Limits.</b> A connection lives for {@value #CONNECTION_SECONDS} seconds, and a body has at most {@value
- * #MAX_BODY_BYTES} bytes. Beyond {@value #MAX_CONNECTIONS} connections the oldest is closed, so idle ones lock nobody out.
+ * #MAX_BODY_BYTES} bytes. Beyond {@value #MAX_CONNECTIONS} connections the oldest is closed, so idle ones lock nobody
+ * out.
  */
 // The pipeline shows that a channel is closed, and the other ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -2,7 +2,9 @@ package dev.pharos.client.internal.program;
 
 import java.io.IOException;
 
-/** Talks to systemd through {@code systemd-notify}, so a unit with {@code Type=notify} needs {@code NotifyAccess=all}. */
+/**
+ * Talks to systemd through {@code systemd-notify}, so a unit with {@code Type=notify} needs {@code NotifyAccess=all}.
+ */
 public final class Systemd {
     private Systemd() {}
 

@@ -1,6 +1,6 @@
 /**
- * {@link dev.pharos.client.internal.watch.ResumingWatchStream}, which multiplexes watches on one stream and resumes them
- * on the next; and {@link dev.pharos.client.internal.watch.WatchQueue}, a blocking queue for tools.
+ * {@link ResumingWatchStream}, which multiplexes watches on one stream and resumes them
+ * on the next; and {@link WatchQueue}, a blocking queue for tools.
  *
  * <pre>
  *   waiting --create request--&gt; unconfirmed --created--&gt; live --canceled, compacted, rejected--&gt; ended

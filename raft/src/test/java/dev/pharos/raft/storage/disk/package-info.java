@@ -1,6 +1,4 @@
-/**
- * The tests of {@code storage.disk}.
- */
+/** The tests of {@code storage.disk}. */
 @NullMarked
 package dev.pharos.raft.storage.disk;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code storage.reader}.
- */
+/** The tests of {@code storage.reader}. */
 @NullMarked
 package dev.pharos.raft.storage.reader;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code storage.record}.
- */
+/** The tests of {@code storage.record}. */
 @NullMarked
 package dev.pharos.raft.storage.record;
 

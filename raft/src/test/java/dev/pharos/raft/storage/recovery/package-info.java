@@ -1,6 +1,4 @@
-/**
- * The tests of {@code storage.recovery}.
- */
+/** The tests of {@code storage.recovery}. */
 @NullMarked
 package dev.pharos.raft.storage.recovery;
 

@@ -1,6 +1,4 @@
-/**
- * The tests of {@code storage.snapshot}.
- */
+/** The tests of {@code storage.snapshot}. */
 @NullMarked
 package dev.pharos.raft.storage.snapshot;
 

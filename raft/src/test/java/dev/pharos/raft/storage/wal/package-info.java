@@ -1,6 +1,4 @@
-/**
- * The tests of {@code storage.wal}.
- */
+/** The tests of {@code storage.wal}. */
 @NullMarked
 package dev.pharos.raft.storage.wal;
 

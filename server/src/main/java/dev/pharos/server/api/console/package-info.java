@@ -1,5 +1,5 @@
 /**
- * The HTTP side of the web console: {@link dev.pharos.server.api.console.WebConsole} serves its files, sessions and data
+ * The HTTP side of the web console: {@link WebConsole} serves its files, sessions and data
  * under {@code /ui/}, and Prometheus' discovery under {@code /sd/}.
  *
  * <p>All changes pass through that gateway. Reads don't, so they are authorized and audited here.

@@ -1,5 +1,5 @@
 /**
- * The server's HTTP/1.1 endpoints: {@link dev.pharos.server.api.http.HttpRouter} routes requests to the monitoring pages
+ * The server's HTTP/1.1 endpoints: {@link HttpRouter} routes requests to the monitoring pages
  * and the JSON gateway, after checking the host and origin.
  *
  * <p>The entry point of {@code http}. The server creates a router for each kind of listener and passes its {@code

@@ -1,5 +1,5 @@
 /**
- * etcd's v2 API under {@code /v2/}: {@link dev.pharos.server.api.v2.V2Api} routes to one handler each for keys, members,
+ * etcd's v2 API under {@code /v2/}: {@link V2Api} routes to one handler each for keys, members,
  * statistics and users.
  *
  * <p>It doesn't pass through gRPC, so it authorizes and audits its requests itself.

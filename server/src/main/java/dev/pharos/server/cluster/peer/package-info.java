@@ -1,5 +1,5 @@
 /**
- * The HTTP handlers of the peer listeners, and {@link dev.pharos.server.cluster.peer.PeerNetwork}: the network between members
+ * The HTTP handlers of the peer listeners, and {@link PeerNetwork}: the network between members
  * in etcd's own protocol.
  *
  * <pre>

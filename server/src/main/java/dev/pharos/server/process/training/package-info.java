@@ -1,5 +1,5 @@
 /**
- * {@link dev.pharos.server.process.training.ServerTrainingRun}: runs a server and a client in one JVM for some seconds, so that
+ * {@link ServerTrainingRun}: runs a server and a client in one JVM for some seconds, so that
  * the JVM can record which classes a server loads. Only {@code bin/pharos} starts it.
  *
  * <p>Threads: the main thread makes the calls; the server starts on a thread of its own.

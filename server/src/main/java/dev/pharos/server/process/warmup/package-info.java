@@ -1,7 +1,7 @@
 /**
- * {@link dev.pharos.server.process.warmup.WarmUp}: a starting server makes calls to itself, so that the code between the
+ * {@link WarmUp}: a starting server makes calls to itself, so that the code between the
  * sockets and the services is loaded, linked and compiled before the first clients connect. The calls go to {@link
- * dev.pharos.server.process.warmup.StubServices}, so they don't touch the store, the log, the metrics or any files of the
+ * StubServices}, so they don't touch the store, the log, the metrics or any files of the
  * server.
  *
  * <p>Threads: its own thread and event loops, which end with the warm-up.

@@ -1,6 +1,4 @@
-/**
- * The health indicator and the endpoint {@code pharos}.
- */
+/** The health indicator and the endpoint {@code pharos}. */
 @NullMarked
 package dev.pharos.spring.internal.actuator;
 

@@ -76,10 +76,6 @@ public final class WatchLoad implements AutoCloseable {
         return lastEvent;
     }
 
-    public long endedStreams() {
-        return ended.get();
-    }
-
     public Latencies latencies() {
         return latencies;
     }

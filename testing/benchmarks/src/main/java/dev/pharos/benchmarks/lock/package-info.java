@@ -1,6 +1,4 @@
-/**
- * A measurement of the time that a distributed lock needs to pass from one owner to the next.
- */
+/** A measurement of the time that a distributed lock needs to pass from one owner to the next. */
 @NullMarked
 package dev.pharos.benchmarks.lock;
 

@@ -1,6 +1,4 @@
-/**
- * A measurement of what it costs a member to import the snapshot of another member.
- */
+/** A measurement of what it costs a member to import the snapshot of another member. */
 @NullMarked
 package dev.pharos.benchmarks.snapshot;
 

@@ -1,6 +1,4 @@
-/**
- * How tests start a JVM with the options that are shipped.
- */
+/** How tests start a JVM with the options that are shipped. */
 @NullMarked
 package dev.pharos.testkit.jvm;
 

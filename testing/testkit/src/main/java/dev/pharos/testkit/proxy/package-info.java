@@ -1,6 +1,4 @@
-/**
- * A way to run the tests of one module through a proxy from another one.
- */
+/** A way to run the tests of one module through a proxy from another one. */
 @NullMarked
 package dev.pharos.testkit.proxy;
 

@@ -1,6 +1,6 @@
 /**
- * The shares that keep one client from harming the others: a {@link dev.pharos.wire.internal.budget.Tenant} is who pays, and a
- * {@link dev.pharos.wire.internal.budget.FairBudget} is what it pays from.
+ * The shares that keep one client from harming the others: a {@link Tenant} is who pays, and a
+ * {@link FairBudget} is what it pays from.
  */
 @NullMarked
 package dev.pharos.wire.internal.budget;

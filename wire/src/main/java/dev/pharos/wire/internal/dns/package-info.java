@@ -1,6 +1,6 @@
 /**
- * DNS service discovery: {@link dev.pharos.wire.internal.dns.SrvResolver} looks up SRV records, and {@link
- * dev.pharos.wire.internal.dns.SrvRecord} is one of them. Members use it to find each other, and clients to find members. The
+ * DNS service discovery: {@link SrvResolver} looks up SRV records, and {@link
+ * SrvRecord} is one of them. Members use it to find each other, and clients to find members. The
  * names are those of etcd:
  *
  * <pre>

@@ -89,7 +89,8 @@ public final class PemFiles {
     /**
      * Reads the revocation lists in a file, in PEM or DER.
      *
-     * @throws IllegalArgumentException if there are none: a file that is being rewritten must not let revoked clients in
+     * @throws IllegalArgumentException if there are none: a file that is being rewritten must not let revoked clients
+     *     in
      */
     public static List<CRL> loadRevocationLists(Path file) {
         try {

@@ -1,6 +1,4 @@
-/**
- * Reading of certificates and keys from PEM files, and reloading of such files when they change.
- */
+/** Reading of certificates and keys from PEM files, and reloading of such files when they change. */
 @NullMarked
 package dev.pharos.wire.internal.tls;
 

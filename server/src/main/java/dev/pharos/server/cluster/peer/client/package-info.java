@@ -1,5 +1,5 @@
 /**
- * {@link dev.pharos.server.cluster.peer.client.PeerClient}, the HTTP client for other members' peer URLs: it fetches the member
+ * {@link PeerClient}, the HTTP client for other members' peer URLs: it fetches the member
  * list and versions, and sends the leader what only the leader can do.
  *
  * <p>The counterpart of {@code peer} and {@code peer.handler}. Used when a member starts, and later by the services and

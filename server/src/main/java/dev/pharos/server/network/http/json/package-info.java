@@ -2,7 +2,7 @@
  * The JSON format of protobuf messages as etcd's gateway reads and writes it: field names as in the schema, 64-bit
  * integers as strings, bytes as Base64, no default values.
  *
- * <p>Threads: reading and writing are pure functions. A {@link dev.pharos.server.network.http.json.JsonObjectSplitter} belongs
+ * <p>Threads: reading and writing are pure functions. A {@link JsonObjectSplitter} belongs
  * to its caller.
  */
 @NullMarked

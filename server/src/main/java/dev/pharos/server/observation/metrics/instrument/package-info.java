@@ -1,6 +1,6 @@
 /**
  * Counters, gauges and histograms with cheap updates, and the {@link
- * dev.pharos.server.observation.metrics.instrument.MetricRegistry} that writes them in the Prometheus text format, with numbers
+ * MetricRegistry} that writes them in the Prometheus text format, with numbers
  * formatted as by Go's client library. Prometheus' own Java library can't be used: it rejects gauges whose names end in
  * {@code _total} and appends that suffix to every counter, but etcd has both.
  *
