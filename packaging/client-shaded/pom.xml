@@ -17,7 +17,6 @@
   <description>The client, the recipes and the discovery client in one jar, with all that they need under names of their own.</description>
 
   <properties>
-    <module.name>dev.pharos.client.shaded</module.name>
     <!-- The JVM must verify the relocated classes. -->
     <test.jvm />
   </properties>
