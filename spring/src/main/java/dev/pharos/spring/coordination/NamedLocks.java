@@ -46,8 +46,8 @@ public final class NamedLocks implements AutoCloseable {
     /**
      * Acquires the lock for this thread. Returns false if others hold it until the timeout, which may be zero.
      *
-     * @throws CallFailedException if the cluster refuses, or doesn't answer
-     * @throws SessionLostException if the session has no lease
+     * @throws dev.pharos.client.model.CallFailedException if the cluster refuses, or doesn't answer
+     * @throws dev.pharos.recipes.session.SessionLostException if the session has no lease
      * @throws LockLostException if this thread has acquired the lock before, and lost it
      * @throws LockNotAcquiredException if the application stops, and this thread holds no other lock
      */

@@ -38,7 +38,7 @@ public final class ConfigCache implements AutoCloseable {
     /**
      * Starts to watch the contexts, and waits until they are up to date.
      *
-     * @throws CallFailedException if the cluster doesn't answer, or refuses; the watches continue
+     * @throws dev.pharos.client.model.CallFailedException if the cluster fails; the watches continue
      */
     void sync(List<ConfigContext> contexts) {
         List<PrefixCache> needed = contexts.stream().map(this::cache).distinct().toList();
