@@ -43,7 +43,11 @@ import org.springframework.context.annotation.DependsOn;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Creates the client, the locks and elections, the refresh of imported configuration, and the Actuator's parts. */
+/**
+ * Creates the client, the locks and elections, the refresh of imported configuration, and the Actuator's parts.
+ *
+ * @hidden
+ */
 @AutoConfiguration(after = RefreshAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "pharos.enabled", matchIfMissing = true)
 @EnableConfigurationProperties({PharosProperties.class, ConfigProperties.class})

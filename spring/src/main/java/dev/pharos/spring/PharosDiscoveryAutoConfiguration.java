@@ -41,7 +41,11 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.StringUtils;
 
-/** Registers the application, and connects Spring Cloud's discovery and load balancing to Pharos. */
+/**
+ * Registers the application, and connects Spring Cloud's discovery and load balancing to Pharos.
+ *
+ * @hidden
+ */
 @AutoConfiguration(
         after = PharosAutoConfiguration.class,
         before = {
