@@ -17,7 +17,7 @@ import javax.net.ssl.SSLSocketFactory;
  * How a program connects with TLS: the PEM files, and what it demands of the server.
  *
  * @param authorities the CAs to trust; by default those of the JVM
- * @param certificate shown to the server, if there is also a {@code key}
+ * @param certificate shown to the server; requires {@code key}
  * @param serverName what the server's certificate must name; by default the host that is dialled
  */
 public record ClientTls(
@@ -26,12 +26,15 @@ public record ClientTls(
         Optional<Path> key,
         boolean verifiesServer,
         Optional<String> serverName) {
-    /** Verifies the server's certificate for the host that is dialled. */
-    public ClientTls(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
-        this(authorities, certificate, key, true, Optional.empty());
+    public ClientTls {
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException("a client certificate requires a key, and the other way round");
         }
+    }
+
+    /** Verifies the server's certificate for the host that is dialled. */
+    public ClientTls(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
+        this(authorities, certificate, key, true, Optional.empty());
     }
 
     public List<Path> files() {
