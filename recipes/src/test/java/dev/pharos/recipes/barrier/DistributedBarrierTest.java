@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.recipes.session.Session;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.value.KeyRange;
@@ -48,8 +49,12 @@ final class DistributedBarrierTest {
         assertThat(barrier.isHeld()).isTrue();
         assertThat(barrier.await(SHORT)).isFalse();
         CompletableFuture<Void> released = barrier.awaitAsync();
-        barrier.release();
-        barrier.hold();
+        // Nothing shows when the wait has begun, and a release before that doesn't count.
+        Await.until(() -> {
+            barrier.release();
+            barrier.hold();
+            return released.isDone();
+        });
         released.join();
     }
 
