@@ -79,6 +79,7 @@ final class PassThroughCall extends LocalCall {
                 Upstream.MAX_WAIT,
                 Optional.ofNullable(context.getDeadline()));
         forwarded = upstream.channel().forward(method.descriptor(), options, new ResponseListener());
+        forwarded.onPartialResponse(this::admit);
         forwarded.request(1);
         return forwarded;
     }
@@ -181,10 +182,10 @@ final class PassThroughCall extends LocalCall {
     }
 
     /**
-     * Charges a response until the next one or the end of the call. Without room, the call ends; after a write with a
-     * timeout, which tells the client that it may have been applied.
+     * Charges a response, from its first bytes until the next one or the end of the call. Without room, the call ends;
+     * after a write with a timeout, which tells the client that it may have been applied.
      */
-    private boolean admit(int responseBytes) {
+    private boolean admit(long responseBytes) {
         releaseResponse();
         if (responseBytes >= SMALL_RESPONSE_BYTES && !isEnded()) {
             if (unread == null) {

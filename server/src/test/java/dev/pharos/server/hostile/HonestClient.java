@@ -3,6 +3,7 @@ package dev.pharos.server.hostile;
 import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.Ports;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -14,6 +15,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -28,6 +30,7 @@ final class HonestClient implements AutoCloseable {
 
     private final Ports ports;
     private final Connection connection;
+    private final boolean isProxied;
     private final Thread thread = new Thread(this::run, "honest-client");
     private volatile boolean isOver;
     private int count;
@@ -40,6 +43,7 @@ final class HonestClient implements AutoCloseable {
     private HonestClient(Ports ports, String grpcEndpoint) {
         this.ports = ports;
         this.connection = Connection.to(grpcEndpoint);
+        this.isProxied = !grpcEndpoint.endsWith(":" + ports.client());
     }
 
     static HonestClient start(Ports ports, String grpcEndpoint) {
@@ -113,7 +117,17 @@ final class HonestClient implements AutoCloseable {
 
     /** Reads the large values that some attacks need. Without them, the response is nearly empty. */
     private void getLarge() throws IOException {
-        RangeResponse answer = connection.kv().range(ReaderAttack.LARGE);
+        RangeResponse answer;
+        try {
+            answer = connection.kv().range(ReaderAttack.LARGE);
+        } catch (StatusRuntimeException failure) {
+            // An agent holds a response whole. This one needs most of the share of the address, which the attackers
+            // use.
+            if (isProxied && EtcdError.in(failure).equals(Optional.of(EtcdError.TOO_MANY_REQUESTS))) {
+                return;
+            }
+            throw failure;
+        }
         if (answer.getKvsCount() != answer.getCount()) {
             throw new IOException("got " + answer.getKvsCount() + " pairs of " + answer.getCount());
         }

@@ -9,6 +9,7 @@ import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.RetryPolicy;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +75,7 @@ public final class ForwardedCall<Q, A> {
 
     private @Nullable Future<?> search;
     private @Nullable Attempt attempt;
+    private LongConsumer onPartialResponse = bytes -> {};
     private int requestedResponses;
     private boolean isRepeatable = true;
     private boolean isHalfClosed;
@@ -119,6 +122,11 @@ public final class ForwardedCall<Q, A> {
         if (attempt != null) {
             attempt.call.request(responses);
         }
+    }
+
+    /** Reports how many bytes of an incomplete response have arrived, which gRPC keeps in native memory. */
+    public void onPartialResponse(LongConsumer listener) {
+        onPartialResponse = listener;
     }
 
     /** Tells the server that no more requests follow. */
@@ -248,7 +256,8 @@ public final class ForwardedCall<Q, A> {
                             CallOptions.DEFAULT
                                     .withDeadline(options.deadline().orElse(null))
                                     .withExecutor(loop)
-                                    .withStreamTracerFactory(tracer));
+                                    .withStreamTracerFactory(tracer)
+                                    .withStreamTracerFactory(new PartialResponseTracer(this)));
         }
 
         void start() {
@@ -312,6 +321,38 @@ public final class ForwardedCall<Q, A> {
                 connection.markServed();
             }
             end(status, trailers);
+        }
+    }
+
+    /** Counts the bytes of the response that is arriving. gRPC calls it on the event loop. */
+    private final class PartialResponseTracer extends ClientStreamTracer.Factory {
+        private final Attempt owner;
+        private long receivedBytes;
+
+        PartialResponseTracer(Attempt owner) {
+            this.owner = owner;
+        }
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void inboundWireSize(long bytes) {
+                    receivedBytes += bytes;
+                    loop.execute(PartialResponseTracer.this::report);
+                }
+
+                @Override
+                public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
+                    receivedBytes = 0;
+                }
+            };
+        }
+
+        private void report() {
+            if (attempt == owner && receivedBytes > 0) {
+                onPartialResponse.accept(receivedBytes);
+            }
         }
     }
 
