@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /** Joins a running cluster: asks its members for the ID of the new member. One thread. */
 final class ClusterJoin {
@@ -30,7 +32,7 @@ final class ClusterJoin {
     }
 
     Bootstrap run() throws InterruptedException {
-        RemoteCluster remote = fetchRemoteCluster()
+        RemoteCluster remote = fetchRemoteCluster(sources.peerClient()::membersToJoin)
                 .orElseThrow(
                         () -> new ServerStartException("cannot fetch cluster info from peer urls: could not retrieve"
                                 + " cluster information from the given URLs"));
@@ -46,6 +48,11 @@ final class ClusterJoin {
 
     /** Asks the other initial members for the cluster; empty if none of them answers, or there are none. */
     Optional<RemoteCluster> fetchRemoteCluster() throws InterruptedException {
+        return fetchRemoteCluster(sources.peerClient()::members);
+    }
+
+    private Optional<RemoteCluster> fetchRemoteCluster(Function<List<String>, Future<RemoteCluster>> ask)
+            throws InterruptedException {
         List<String> urls = cluster.members().entrySet().stream()
                 .filter(member -> !member.getKey().equals(name))
                 .flatMap(member -> texts(member.getValue()).stream())
@@ -54,7 +61,7 @@ final class ClusterJoin {
             return Optional.empty();
         }
         try {
-            return Optional.of(sources.peerClient().members(urls).get())
+            return Optional.of(ask.apply(urls).get())
                     .filter(remote -> !remote.members().isEmpty());
         } catch (ExecutionException unreachable) {
             return Optional.empty();

@@ -47,6 +47,7 @@ public final class PeerClient implements AutoCloseable {
     public static final String REPORT_PATH = "/members/report";
 
     private static final String PROTOBUF = "application/protobuf";
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
     private static final int THREADS = 2;
     private static final int OK = 200;
 
@@ -69,11 +70,18 @@ public final class PeerClient implements AutoCloseable {
         this.http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
-                .connectTimeout(timeout)
                 .sslContext(tls.clientContext())
                 .sslParameters(tls.clientParameters())
                 .executor(threads)
                 .build();
+    }
+
+    /** Like {@link #members}, for a new member that can't start without them. Its first TLS handshake takes seconds. */
+    public CompletableFuture<RemoteCluster> membersToJoin(List<String> peerUrls) {
+        return tryInTurn(
+                peerUrls,
+                url -> send(request(url + "/members").timeout(JOIN_TIMEOUT).GET())
+                        .thenApply(PeerClient::toRemoteCluster));
     }
 
     /** Fetches the members of a cluster from the first URL that responds. */
