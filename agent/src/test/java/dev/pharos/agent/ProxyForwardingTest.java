@@ -114,7 +114,6 @@ final class ProxyForwardingTest {
     }
 
     @Test
-    @Tag("safety")
     void a_write_whose_response_is_lost_is_not_repeated() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder);
                 FaultInjectingProxy network = FaultInjectingProxy.forServer(cluster.endpoint());
@@ -268,6 +267,7 @@ final class ProxyForwardingTest {
     }
 
     @Test
+    @Tag("long")
     void the_gateway_skips_members_that_are_down_and_closes_with_its_member() throws Exception {
         String address = "127.0.0.1:" + TestAgent.freePort();
         try (LocalCluster cluster = LocalCluster.start(folder);
@@ -298,6 +298,7 @@ final class ProxyForwardingTest {
     }
 
     @Test
+    @Tag("long")
     void a_renewal_that_the_cluster_holds_up_does_not_hold_up_other_clients() throws Exception {
         CountDownLatch isBlocked = new CountDownLatch(1);
         Server member = NettyServerBuilder.forAddress(TestAgent.loopback(0))

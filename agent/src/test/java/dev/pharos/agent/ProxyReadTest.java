@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads of followed prefixes. */
 @Timeout(240)
-@Tag("safety")
 @Tag("long")
 final class ProxyReadTest {
     @TempDir

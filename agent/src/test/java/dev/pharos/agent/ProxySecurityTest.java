@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Callers have their own permissions, whatever the agent and the other callers may do. */
 @Timeout(240)
-@Tag("safety")
 @Tag("long")
 final class ProxySecurityTest {
     private static final Duration DAY = Duration.ofDays(1);

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Watches through the agent. The numbers in the names are the reports of such failures in etcd's own proxy. */
 @Timeout(240)
-@Tag("safety")
 final class ProxyWatchTest {
     private LocalCluster cluster;
     private FaultInjectingProxy network;
@@ -64,6 +63,7 @@ final class ProxyWatchTest {
     }
 
     @Test
+    @Tag("long")
     void a_thousand_watchers_cost_the_cluster_one_and_none_when_they_leave_etcd_9839() {
         List<WatchStream> streams =
                 Stream.generate(() -> local.watch(prefix("a"))).limit(1000).toList();

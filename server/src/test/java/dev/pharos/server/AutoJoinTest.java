@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Tag("nightly")
 class AutoJoinTest {
     private static final String AUTO_JOIN = "--auto-join";
 
@@ -72,7 +73,6 @@ class AutoJoinTest {
     }
 
     @Test
-    @Tag("long")
     void members_join_at_once_and_one_without_its_data_returns_under_a_new_id() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("first"), AUTO_JOIN);
                 LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
@@ -117,7 +117,6 @@ class AutoJoinTest {
     }
 
     @Test
-    @Tag("long")
     void a_member_with_the_peer_url_of_a_stopped_one_changes_nothing() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("cluster"), 3)) {
             LocalServer stopped = cluster.followers().get(0);
@@ -164,7 +163,6 @@ class AutoJoinTest {
     }
 
     @Test
-    @Tag("long")
     void a_learner_that_cannot_be_reached_is_not_promoted() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("first"));
                 LocalClusterClient client = new LocalClusterClient(cluster.member(0));
@@ -220,7 +218,6 @@ class AutoJoinTest {
     }
 
     @Test
-    @Tag("long")
     void a_founder_without_its_data_waits_while_the_others_are_silent() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home.resolve("cluster"), 2, AUTO_JOIN)) {
             cluster.members().forEach(LocalServer::stop);

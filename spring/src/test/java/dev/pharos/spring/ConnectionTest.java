@@ -29,6 +29,7 @@ class ConnectionTest extends ApplicationFixture {
     static class NoBeans {}
 
     @Test
+    @Tag("long")
     void the_embedded_server_keeps_its_data_and_serves_the_import(@TempDir Path folder) {
         String[] properties = {EMBEDDED, ANY_PORT, "pharos.embedded.data-dir=" + folder, "spring.config.import=pharos:"
         };

@@ -324,6 +324,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_gateway_hears_of_new_services() throws Exception {
         ConfigurableApplicationContext application = start(NoBeans.class, PORT, "pharos.discovery.register=false");
         PharosDiscoveryClient lookup = application.getBean(PharosDiscoveryClient.class);
@@ -349,6 +350,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void the_application_may_run_its_own_grpc_server_with_the_libraries_of_spring_boot() {
         ApplicationContext application =
                 startWeb(Grpc.class, "spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0");
@@ -382,6 +384,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void all_instances_drain_at_once_and_before_any_server_stops() throws Exception {
         ConfigurableApplicationContext application =
                 start(EarlyServer.class, PORT, "pharos.discovery.drain-timeout=1h");

@@ -58,6 +58,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("nightly")
     void a_cluster_is_started_once_shown_stopped_and_started_again_with_its_data() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "3", "--", "--snapshot-count", "500"));
@@ -92,6 +93,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("nightly")
     void members_are_frozen_killed_and_restarted_while_the_others_serve() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "3"));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code etcdctl} as a process: binary arguments, exit codes, signals, child processes. */
 @Timeout(300)
-@Tag("long")
+@Tag("nightly")
 final class EtcdctlProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

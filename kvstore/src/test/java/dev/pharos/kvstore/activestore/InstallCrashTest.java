@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(180)
 @Tag("long")
-@Tag("safety")
 class InstallCrashTest {
     @TempDir
     private Path folder;

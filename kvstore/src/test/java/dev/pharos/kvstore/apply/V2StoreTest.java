@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -197,6 +198,7 @@ class V2StoreTest {
     }
 
     @Test
+    @Tag("long")
     void large_values_shorten_the_history_on_disk_and_in_the_json_for_etcd() {
         String value = "v".repeat(1 << 20);
         IntStream.range(0, 40).forEach(i -> apply(request("PUT", "/k").setVal(value)));

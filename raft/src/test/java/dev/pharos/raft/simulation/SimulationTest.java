@@ -8,7 +8,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("safety")
 final class SimulationTest {
     private static final int SEEDS = 300;
     private static final int STEPS = 3000;
@@ -21,6 +20,7 @@ final class SimulationTest {
 
     /** If the property pharos.simulation.seed is set, prints the run of that seed instead. */
     @Test
+    @Tag("long")
     void groups_stay_correct_under_faults_and_recover_from_them() throws Exception {
         Optional<Long> single = SimulationSettings.seed();
         int steps = SimulationSettings.steps(STEPS);

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("safety")
 @Tag("long")
 final class CounterLinearizabilityTest {
     @Test

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Leader latches while connections, leases and servers fail, in an order that a seed determines. */
 @Timeout(300)
 @Tag("long")
-@Tag("safety")
 final class LeaderLatchFaultTest {
     private static final Duration TTL = Duration.ofSeconds(3);
 

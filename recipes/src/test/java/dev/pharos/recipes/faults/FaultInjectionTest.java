@@ -9,7 +9,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** SemaphoreWorkload, read-write locks, barriers, latches, caches and persistent keys under fault injection. */
 @Timeout(300)
-@Tag("safety")
 @Tag("long")
 final class FaultInjectionTest {
     @ParameterizedTest

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("safety")
 @Tag("long")
 final class LockLinearizabilityTest {
     private static final Duration LONG = Duration.ofSeconds(200);

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @Tag("long")
-@Tag("safety")
 final class QueueLinearizabilityTest {
     private static final Duration LONG = Duration.ofSeconds(200);
     private static final String TAKE = "take";

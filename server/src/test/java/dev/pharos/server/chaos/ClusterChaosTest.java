@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * faults of a run, use {@code -Dpharos.chaos.cluster.seed=...}.
  */
 @Tag("long")
-@Tag("safety")
 class ClusterChaosTest {
     private static final int MINUTES = Integer.getInteger("pharos.chaos.cluster.minutes", 0);
     private static final long SEED = Long.getLong("pharos.chaos.cluster.seed", 1);

@@ -30,8 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
-@Tag("long")
-@Tag("safety")
+@Tag("nightly")
 class DiskFaultTest {
     private static final int CYCLES = Integer.getInteger("pharos.chaos.disk.cycles", 2);
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";

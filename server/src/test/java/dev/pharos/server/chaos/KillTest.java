@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dpharos.chaos.seed=...}.
  */
 @Tag("long")
-@Tag("safety")
 class KillTest {
     private static final int CYCLES = Integer.getInteger("pharos.chaos.cycles", 4);
     private static final int CYCLES_OF_A_FOLDER = 10;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it for longer.
  */
 @Timeout(600)
-@Tag("long")
+@Tag("nightly")
 class RandomInputTest {
     private static final int MIB = 1 << 20;
     private static final int SECONDS = Integer.getInteger("pharos.chaos.nonsense.seconds", 4);

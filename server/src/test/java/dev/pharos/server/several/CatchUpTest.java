@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(240)
-@Tag("long")
+@Tag("nightly")
 class CatchUpTest {
     private static final int MORE_THAN_IS_KEPT = 300;
     private static final String INSTALLED = "applied snapshot";

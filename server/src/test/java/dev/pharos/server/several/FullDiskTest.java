@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
-@Tag("long")
+@Tag("nightly")
 class FullDiskTest {
     private static final int DISK_MEGABYTES = 220;
     private static final long ROOM_LEFT = 16L << 20;

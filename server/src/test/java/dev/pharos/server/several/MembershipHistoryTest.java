@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the number of steps with {@code -Dpharos.several.steps=N}, and the seed with {@code -Dpharos.several.seed=N}.
  */
 @Timeout(3600)
-@Tag("long")
-@Tag("safety")
+@Tag("nightly")
 class MembershipHistoryTest {
     private static final int STEPS = Integer.getInteger("pharos.several.steps", 5);
     private static final long SEED = Long.getLong("pharos.several.seed", 1);

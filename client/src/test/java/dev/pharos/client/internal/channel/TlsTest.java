@@ -32,12 +32,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The server's certificate is for a domain name, not for its address, and the server requires a client certificate. */
 @Timeout(120)
+@Tag("long")
 final class TlsTest {
     private static final Duration SHORT = Duration.ofSeconds(1);
 

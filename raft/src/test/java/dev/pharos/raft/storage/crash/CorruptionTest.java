@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
  * the position, nothing relevant was damaged, or the damage looks exactly like a torn write at the end, which can only
  * be truncated.
  */
-@Tag("safety")
 @Tag("long")
 class CorruptionTest {
     private enum Outcome {

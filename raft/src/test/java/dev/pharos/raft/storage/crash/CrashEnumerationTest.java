@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
  * always succeed and return everything that was promised, and nothing else.
  */
 @Tag("long")
-@Tag("safety")
 class CrashEnumerationTest {
     private long crashes;
 

@@ -160,6 +160,7 @@ class ConsolePagesTest {
     }
 
     @Test
+    @Tag("long")
     void a_stream_skips_states_but_ends_at_the_newest() {
         try (Stream<String> stream = client.follow("keys?key=counter")) {
             IntStream.rangeClosed(1, 200).forEach(number -> client.put("counter", "v" + number));
@@ -235,6 +236,7 @@ class ConsolePagesTest {
     }
 
     @Test
+    @Tag("long")
     void crafted_files_and_instances_of_a_proxy_cost_little() throws IOException {
         String ports = IntStream.rangeClosed(1, 16)
                 .mapToObj(port -> "\"p" + port + "\":" + port)

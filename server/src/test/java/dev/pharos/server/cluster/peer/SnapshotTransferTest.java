@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SnapshotTransferTest {
@@ -104,6 +105,7 @@ final class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("long")
     void a_slow_sink_slows_the_sender_down() {
         TestMember.introduce(one, two);
         one.snapshots.bodyBytes = 60_000_000;

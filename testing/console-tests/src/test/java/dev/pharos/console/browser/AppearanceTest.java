@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Every page, empty and filled, in each form in which people use it. */
+@Tag("long")
 class AppearanceTest {
     /** Each view, with a text that it has in the shop. */
     private static final Map<String, String> VIEWS = new TreeMap<>(Map.of(
@@ -78,7 +79,6 @@ class AppearanceTest {
     }
 
     @Test
-    @Tag("long")
     void every_page_is_accessible_in_the_dark_theme_with_changes_allowed() throws IOException {
         browser.choose("Dark");
         browser.click("Allow changes");
@@ -86,7 +86,6 @@ class AppearanceTest {
     }
 
     @Test
-    @Tag("long")
     void every_page_fits_a_phone() throws IOException {
         browser.resize(360, 1100);
         browser.click("Allow changes");
@@ -94,7 +93,6 @@ class AppearanceTest {
     }
 
     @Test
-    @Tag("long")
     void text_grows_with_a_4k_screen() throws IOException {
         browser.resize(3840, 2160);
         browser.awaitText("The cluster is healthy");
@@ -149,7 +147,6 @@ class AppearanceTest {
     }
 
     @Test
-    @Tag("long")
     void empty_pages_say_what_to_type(@TempDir Path folder) throws InterruptedException, IOException {
         try (LocalCluster empty = LocalCluster.start(folder)) {
             browser.open(empty.clientUrl(), "services");

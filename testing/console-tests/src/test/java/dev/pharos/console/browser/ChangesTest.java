@@ -36,9 +36,9 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 
 /** What operators do on each page, through a follower of a cluster of three, with our libraries as the witnesses. */
-@Tag("long")
 // Contenders wait until the shop closes.
 @SuppressWarnings("FutureReturnValueIgnored")
+@Tag("nightly")
 class ChangesTest {
     private static LocalCluster cluster;
     private static Shop shop;

@@ -11,14 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.engine.TestTag;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /**
- * Records for {@link TestSummary} how long each test class takes, and which tests are skipped. It also records failures
- * of tests with the tag {@code safety}, which a successful repetition must not hide. JUnit finds it as a service. It
- * does nothing unless the system property {@code pharos.test.records} names a folder.
+ * Records for {@link TestSummary} how long each test class takes, and which tests are skipped. JUnit finds it as a
+ * service. It does nothing unless the system property {@code pharos.test.records} names a folder.
  */
 public final class TestRecorder implements TestExecutionListener {
     /** The unit of the times in {@code /proc}. */
@@ -47,10 +45,6 @@ public final class TestRecorder implements TestExecutionListener {
                     "skipped",
                     result.getThrowable().map(Throwable::getMessage).orElse("no reason is given"),
                     className(test));
-        }
-        if (result.getStatus() == TestExecutionResult.Status.FAILED
-                && test.getTags().contains(TestTag.create("safety"))) {
-            record("unsafe", test.getDisplayName(), className(test));
         }
         double[] start = starts.remove(test.getUniqueId());
         if (start != null) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ final class PemFilesTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, RSA PRIVATE KEY", "EC, EC PRIVATE KEY"})
+    @Tag("long")
     void a_key_in_a_traditional_format_is_read(String algorithm, String title)
             throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.isExecutable(OPENSSL), "skipped: " + OPENSSL + " is not installed");
