@@ -122,6 +122,9 @@
 
     <!-- Libraries for tests and benchmarks -->
     <junit.version>5.14.4</junit.version>
+    <curator.version>5.9.0</curator.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <slf4j.version>2.0.18</slf4j.version>

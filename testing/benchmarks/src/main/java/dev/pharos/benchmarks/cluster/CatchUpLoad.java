@@ -35,7 +35,7 @@ final class CatchUpLoad {
 
     private static final Traffic PUTS = Traffic.of(KVGrpc.getPutMethod(), Requests.puts(KEYS, 8, 256));
 
-    private final ThreeMemberCluster cluster;
+    private final ProcessCluster cluster;
     private final int seconds;
     private final ClusterLoads.Recorder recorder;
     private final String name;
@@ -49,7 +49,7 @@ final class CatchUpLoad {
         HALF
     }
 
-    CatchUpLoad(ThreeMemberCluster cluster, int seconds, ClusterLoads.Recorder recorder, String name, Demand demand) {
+    CatchUpLoad(ProcessCluster cluster, int seconds, ClusterLoads.Recorder recorder, String name, Demand demand) {
         this.cluster = cluster;
         this.seconds = seconds;
         this.recorder = recorder;

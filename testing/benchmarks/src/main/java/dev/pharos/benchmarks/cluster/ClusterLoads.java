@@ -27,7 +27,7 @@ final class ClusterLoads {
     private static final long PUT_SECONDS = 30;
     private static final int LARGE = 4096;
 
-    private final ThreeMemberCluster cluster;
+    private final ProcessCluster cluster;
     private final int seconds;
     private final Recorder recorder;
 
@@ -44,7 +44,7 @@ final class ClusterLoads {
         }
     }
 
-    ClusterLoads(ThreeMemberCluster cluster, int seconds, Recorder recorder) {
+    ClusterLoads(ProcessCluster cluster, int seconds, Recorder recorder) {
         this.cluster = cluster;
         this.seconds = seconds;
         this.recorder = recorder;

@@ -62,7 +62,7 @@ public final class ClusterMain {
     }
 
     private void visit(String name, List<String> program, Path folder, int port) throws InterruptedException {
-        try (ThreeMemberCluster cluster = new ThreeMemberCluster(folder, program, port)) {
+        try (ProcessCluster cluster = new ProcessCluster(folder, program, port, 3)) {
             var recorder = new ClusterLoads.Recorder((row, value) -> table.add(row, name, value), out::println);
             ClusterLoads loads = new ClusterLoads(cluster, number("seconds", 5), recorder);
             loads.warmUp();

@@ -3,25 +3,32 @@ package dev.pharos.benchmarks.cluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Prints the results of both clusters: median, minimum and maximum. Owned by the main thread. */
-final class ComparisonTable {
+public final class ComparisonTable {
     private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
+    private final Set<String> servers = new LinkedHashSet<>();
 
-    void add(String row, String server, double value) {
+    public void add(String row, String server, double value) {
+        servers.add(server);
         rows.computeIfAbsent(row, none -> new LinkedHashMap<>())
                 .computeIfAbsent(server, none -> new ArrayList<>())
                 .add(value);
     }
 
-    String markdown() {
-        StringBuilder text = new StringBuilder("| load | etcd | Pharos |\n|---|---|---|\n");
-        rows.forEach((row, servers) -> text.append("| " + row + " | " + cell(servers.getOrDefault("etcd", List.of()))
-                + " | " + cell(servers.getOrDefault("Pharos", List.of())) + " |\n"));
-        return text.toString();
+    public String markdown() {
+        StringBuilder text = new StringBuilder(
+                "| load | " + String.join(" | ", servers) + " |\n|---|" + "---|".repeat(servers.size()));
+        rows.forEach((row, values) -> {
+            text.append("\n| " + row + " |");
+            servers.forEach(server -> text.append(" " + cell(values.getOrDefault(server, List.of())) + " |"));
+        });
+        return text + "\n";
     }
 
     private static String cell(List<Double> values) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** One cluster member: its command, and its process while it runs. Owned by the main thread. */
-final class MemberProcess {
+public final class MemberProcess {
     private static final MethodDescriptor<byte[], byte[]> STATUS = RawMethods.of(MaintenanceGrpc.getStatusMethod());
     private static final byte[] ASK = StatusRequest.getDefaultInstance().toByteArray();
     private static final long ANSWER_SECONDS = 2;
@@ -28,17 +28,17 @@ final class MemberProcess {
     private final Path log;
     private Optional<Process> process = Optional.empty();
 
-    MemberProcess(Endpoint endpoint, List<String> command, Path log) {
+    public MemberProcess(Endpoint endpoint, List<String> command, Path log) {
         this.endpoint = endpoint;
         this.command = command;
         this.log = log;
     }
 
-    Endpoint endpoint() {
+    public Endpoint endpoint() {
         return endpoint;
     }
 
-    void start() {
+    public void start() {
         try {
             Process started = new ProcessBuilder(command)
                     .redirectErrorStream(true)
@@ -52,7 +52,7 @@ final class MemberProcess {
         }
     }
 
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         Process running = process.orElseThrow();
         running.destroyForcibly();
         running.waitFor();
@@ -70,7 +70,7 @@ final class MemberProcess {
     }
 
     /** The processor time in seconds, or 0 if the member doesn't run. */
-    double cpuSeconds() {
+    public double cpuSeconds() {
         return process.map(running -> ProcessUsage.of(running.pid()).cpuSeconds())
                 .orElse(0.0);
     }

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster of three member processes in one folder. Owned by the main thread. */
-final class ThreeMemberCluster implements AutoCloseable {
-    private static final int SIZE = 3;
+/** A cluster of member processes in one folder. Owned by the main thread. */
+public final class ProcessCluster implements AutoCloseable {
+
     private static final long TIMEOUT_SECONDS = 120;
     private static final String QUOTA_BYTES = "8589934592";
 
@@ -27,21 +27,21 @@ final class ThreeMemberCluster implements AutoCloseable {
     /**
      * Starts the members and waits until all of them follow the same leader.
      *
-     * @param port the first of six consecutive ports
+     * @param port the first of consecutive ports, two for each member
      */
-    ThreeMemberCluster(Path folder, List<String> program, int port) throws InterruptedException {
+    public ProcessCluster(Path folder, List<String> program, int port, int size) throws InterruptedException {
         this.folder = folder;
         try {
             Files.createDirectories(folder);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        String initialCluster = IntStream.range(0, SIZE)
-                .mapToObj(place -> "m" + place + "=" + url(port + SIZE + place))
+        String initialCluster = IntStream.range(0, size)
+                .mapToObj(place -> "m" + place + "=" + url(port + size + place))
                 .collect(Collectors.joining(","));
-        for (int place = 0; place < SIZE; place++) {
+        for (int place = 0; place < size; place++) {
             String client = url(port + place);
-            String peer = url(port + SIZE + place);
+            String peer = url(port + size + place);
             List<String> command = new ArrayList<>(program);
             command.addAll(List.of(
                     "--name",
@@ -63,7 +63,7 @@ final class ThreeMemberCluster implements AutoCloseable {
         return "http://127.0.0.1:" + port;
     }
 
-    List<MemberProcess> nodes() {
+    public List<MemberProcess> nodes() {
         return nodes;
     }
 
@@ -71,7 +71,7 @@ final class ThreeMemberCluster implements AutoCloseable {
         return nodes.stream().mapToDouble(MemberProcess::cpuSeconds).sum();
     }
 
-    MemberProcess leader() throws InterruptedException {
+    public MemberProcess leader() throws InterruptedException {
         for (MemberProcess process : nodes) {
             Optional<StatusResponse> status = process.status();
             if (status.isPresent()
@@ -87,14 +87,14 @@ final class ThreeMemberCluster implements AutoCloseable {
         return nodes.stream().filter(process -> process != leader).findFirst().orElseThrow();
     }
 
-    void awaitOneLeader() throws InterruptedException {
+    public void awaitOneLeader() throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (true) {
             List<Long> leaders = new ArrayList<>();
             for (MemberProcess process : nodes) {
                 process.status().ifPresent(status -> leaders.add(status.getLeader()));
             }
-            if (leaders.size() == SIZE
+            if (leaders.size() == nodes.size()
                     && leaders.get(0) != 0
                     && leaders.stream().distinct().count() == 1) {
                 return;
@@ -113,7 +113,7 @@ final class ThreeMemberCluster implements AutoCloseable {
             for (MemberProcess process : nodes) {
                 process.stop();
             }
-            for (int place = 0; place < SIZE; place++) {
+            for (int place = 0; place < nodes.size(); place++) {
                 DurableDirectories.remove(folder.resolve("m" + place));
             }
         } catch (InterruptedException interrupted) {
