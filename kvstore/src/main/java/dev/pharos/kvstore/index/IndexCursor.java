@@ -62,7 +62,23 @@ public final class IndexCursor {
                 standing = true;
                 return true;
             }
-            leaveLeaf();
+            leaveLeaf(0);
+        }
+        standing = false;
+        return false;
+    }
+
+    /** Moves to the next live key. Its time doesn't grow with the number of deleted keys on the way. */
+    public boolean nextLive() {
+        read = false;
+        while (leaf != null) {
+            while (++index < limit) {
+                if (leaf.isLive(index)) {
+                    standing = true;
+                    return true;
+                }
+            }
+            leaveLeaf(1);
         }
         standing = false;
         return false;
@@ -81,7 +97,7 @@ public final class IndexCursor {
                 index = limit - 1;
                 return leaf.keyBytes(first, limit);
             }
-            leaveLeaf();
+            leaveLeaf(0);
         }
         return 0;
     }
@@ -165,28 +181,24 @@ public final class IndexCursor {
         }
     }
 
-    /** Moves to the next leaf, or to the end. */
-    private void leaveLeaf() {
+    /** Moves to the next leaf that has at least this many live keys, 0 or 1, or to the end. */
+    private void leaveLeaf(int minLive) {
         boolean past = leaf != null && limit < leaf.count();
         leaf = null;
         while (!past && depth > 0) {
             InnerNode parent = path[depth - 1];
             int child = ++positions[depth - 1];
-            if (child < parent.size()) {
-                descend(parent.child(child));
-                return;
+            if (child >= parent.size()) {
+                depth--;
+            } else if (parent.liveBelow(child) >= minLive) {
+                if (parent.child(child) instanceof InnerNode inner) {
+                    push(inner, -1);
+                } else {
+                    enter((LeafNode) parent.child(child), 0);
+                    return;
+                }
             }
-            depth--;
         }
-    }
-
-    private void descend(IndexNode from) {
-        IndexNode node = from;
-        while (node instanceof InnerNode inner) {
-            push(inner, 0);
-            node = inner.child(0);
-        }
-        enter((LeafNode) node, 0);
     }
 
     private void push(InnerNode inner, int child) {

@@ -72,10 +72,8 @@ public final class WriteTxn {
             return;
         }
         IndexCursor keys = stage.editor().cursor(range);
-        while (keys.next()) {
-            if (keys.isLive()) {
-                visitor.accept(keys.entry());
-            }
+        while (keys.nextLive()) {
+            visitor.accept(keys.entry());
         }
     }
 
@@ -125,10 +123,8 @@ public final class WriteTxn {
             return entries;
         }
         IndexCursor keys = stage.editor().cursor(range);
-        while (entries.size() < DELETE_BATCH_SIZE && keys.next()) {
-            if (keys.isLive()) {
-                entries.add(keys.entry());
-            }
+        while (entries.size() < DELETE_BATCH_SIZE && keys.nextLive()) {
+            entries.add(keys.entry());
         }
         return entries;
     }

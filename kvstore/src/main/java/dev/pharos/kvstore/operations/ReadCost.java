@@ -114,14 +114,13 @@ public final class ReadCost {
         return left;
     }
 
-    /** Deleted keys are visited like live ones, and the index doesn't count them. */
     private static long visit(ByteString key, ByteString end, ReadView view, long allowed) {
         if (end.isEmpty()) {
             return allowed;
         }
         long left = allowed;
         IndexCursor entry = view.cursor(KeyRange.from(key, end));
-        while (left >= 0 && entry.next()) {
+        while (left >= 0 && entry.nextLive()) {
             left--;
         }
         return left;
@@ -137,13 +136,10 @@ public final class ReadCost {
         long largest = 0;
         long excess = 0;
         IndexCursor entry = view.cursor(query.range());
-        for (long left = among; left > 0 && entry.next(); ) {
-            if (entry.isLive()) {
-                long bytes = readsValues(query) ? entry.pairBytes() : entry.keyLength();
-                largest = Math.max(largest, bytes);
-                excess += Math.max(0, bytes - usual);
-                left--;
-            }
+        for (long left = among; left > 0 && entry.nextLive(); left--) {
+            long bytes = readsValues(query) ? entry.pairBytes() : entry.keyLength();
+            largest = Math.max(largest, bytes);
+            excess += Math.max(0, bytes - usual);
         }
         return Math.min(wanted * largest, wanted * usual + excess);
     }

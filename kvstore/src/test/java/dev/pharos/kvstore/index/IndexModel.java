@@ -75,6 +75,13 @@ final class IndexModel {
     void check(KeyIndex index, KeyRange range) {
         List<IndexEntry> expected = in(range);
         assertThat(walk(index.cursor(range))).as("entries of %s", range).isEqualTo(expected);
+        List<IndexEntry> live = new ArrayList<>();
+        for (IndexCursor cursor = index.cursor(range); cursor.nextLive(); ) {
+            live.add(cursor.entry());
+        }
+        assertThat(live)
+                .as("live keys of %s", range)
+                .isEqualTo(expected.stream().filter(IndexEntry::isLive).toList());
         assertThat(index.count(range))
                 .as("count of %s", range)
                 .isEqualTo(expected.stream().filter(IndexEntry::isLive).count());

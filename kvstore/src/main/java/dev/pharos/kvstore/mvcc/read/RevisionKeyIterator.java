@@ -32,7 +32,8 @@ final class RevisionKeyIterator implements KeyState {
     }
 
     boolean next() {
-        while (cursor.next()) {
+        boolean isNewest = revision == snapshot.revision();
+        while (isNewest ? cursor.nextLive() : cursor.next()) {
             past = null;
             resolved = cursor.modifiedRevision() <= revision;
             if (resolved ? cursor.isLive() : wasAlive()) {
