@@ -1,5 +1,6 @@
 package dev.pharos.raft.core;
 
+import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Envelope;
 import dev.pharos.raft.model.MemberSet;
 import dev.pharos.raft.model.Payload;
@@ -28,6 +29,9 @@ final class Candidate extends RaftRole {
     /** Whether this member's own vote is on disk. The other members are asked for their votes only after that. */
     private boolean standsOnDisk;
 
+    /** Whether the leader is gone, so that the other members ask for pre-votes at the same time. */
+    private boolean isRacing;
+
     private Candidate(CoreState state, VoteKind kind) {
         super(state);
         this.kind = kind;
@@ -50,13 +54,45 @@ final class Candidate extends RaftRole {
         return candidate.count();
     }
 
+    /** Asks for pre-votes at once, because the leader is gone. */
+    static RaftRole race(CoreState state) {
+        RaftRole role = campaign(state, VoteKind.PRE_VOTE);
+        if (role instanceof Candidate candidate && candidate.kind == VoteKind.PRE_VOTE) {
+            candidate.isRacing = true;
+        }
+        return role;
+    }
+
+    /**
+     * Two racers that granted each other's pre-votes would split the real votes. So the one with the shorter log, or else
+     * the greater id, gives up. The other asks it again, because it may have ignored the first request while it still
+     * believed in the leader.
+     */
+    @Override
+    public RaftRole onVoteRequest(VoteRequest request) {
+        if (!isRacing || request.kind() != VoteKind.PRE_VOTE || request.term() != campaignTerm()) {
+            return super.onVoteRequest(request);
+        }
+        EntryId own = state.log.last();
+        if (own.equals(request.last())
+                ? request.from() < state.self
+                : request.last().isAtLeastAsUpToDateAs(own)) {
+            return Follower.following(state, 0).onVoteRequest(request);
+        }
+        askForVote(request.from());
+        return this;
+    }
+
+    private void askForVote(long member) {
+        state.outbox.send(new VoteRequest(new Envelope(state.self, member, campaignTerm()), kind, state.log.last()));
+    }
+
     private void askForVotes() {
         MemberSet members = state.membership().voters().union(state.membership().outgoing());
         for (int i = 0; i < members.size(); i++) {
             long member = members.get(i);
             if (member != state.self) {
-                Envelope envelope = new Envelope(state.self, member, campaignTerm());
-                state.outbox.send(new VoteRequest(envelope, kind, state.log.last()));
+                askForVote(member);
             }
         }
     }

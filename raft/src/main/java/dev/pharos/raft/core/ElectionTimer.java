@@ -15,6 +15,11 @@ final class ElectionTimer {
     /** Replaces the timeout, if it is earlier, while the leader is presumed dead. */
     private int hurried = Integer.MAX_VALUE;
 
+    /** For this many more ticks, a campaign that has no result is repeated after {@link #retryTicks}. */
+    private int hurryLeft;
+
+    private int retryTicks;
+
     ElectionTimer(int electionTicks, RandomGenerator random) {
         this.electionTicks = electionTicks;
         this.random = random;
@@ -23,6 +28,7 @@ final class ElectionTimer {
 
     void elapse(int ticks) {
         elapsed = (int) Math.min(Integer.MAX_VALUE, (long) elapsed + ticks);
+        hurryLeft = Math.max(0, hurryLeft - ticks);
     }
 
     /** Restarts with a new random timeout, so that members rarely campaign at the same time (Raft 5.2). */
@@ -43,14 +49,26 @@ final class ElectionTimer {
         hurried = electionTicks + 1 + turn * TICKS_PER_TURN;
     }
 
+    /**
+     * Makes the timeout short for a while, because the leader is gone. That outlasts the election timeout, which members
+     * that don't know this still wait for.
+     *
+     * @param turn makes the timeouts of the members differ
+     */
+    void hurry(int turn) {
+        hurryLeft = 2 * electionTicks;
+        retryTicks = TICKS_PER_TURN + turn;
+    }
+
     /** Restarts with the same timeout, because a leader was heard from. */
     void heardLeader() {
         elapsed = 0;
+        hurryLeft = 0;
         hurried = Integer.MAX_VALUE;
     }
 
     boolean isTimeToCampaign() {
-        return elapsed >= Math.min(timeout, hurried);
+        return elapsed >= Math.min(timeout, hurried) || (hurryLeft > 0 && elapsed >= retryTicks);
     }
 
     boolean isElectionTimeoutOver() {

@@ -99,7 +99,7 @@ final class Follower extends RaftRole {
         return this;
     }
 
-    /** If the process of the leader has died, followers can react before the election timeout. */
+    /** If the leader is cut off, its followers needn't wait for longer than the shortest election timeout. */
     @Override
     void onUnreachable(long member) {
         if (member == leader && leader != 0) {

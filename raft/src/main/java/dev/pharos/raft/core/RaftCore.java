@@ -13,6 +13,8 @@ import dev.pharos.raft.model.RaftEvent.MembershipTaken;
 import dev.pharos.raft.model.RaftEvent.RoleTaken;
 import dev.pharos.raft.model.RaftMessage;
 import dev.pharos.raft.model.RaftOptions;
+import dev.pharos.raft.model.RaftOptions.PreVote;
+import dev.pharos.raft.model.ReadMode;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.replication.Progress;
@@ -199,6 +201,21 @@ public final class RaftCore {
     /** Reports that messages to this member may have been lost. */
     public void unreachable(long member) {
         role.onUnreachable(member);
+    }
+
+    /**
+     * Reports that the process of a member has probably ended. If it is the leader, this member forgets it, so that it may
+     * vote at once, and asks for pre-votes. Without pre-votes a single wrong report would depose the leader, and with
+     * reads by lease this member has promised to wait; in both cases, it only counts as unreachable.
+     */
+    public void gone(long member) {
+        if (state.options.timing().preVote() == PreVote.OFF
+                || state.options.reads().mode() == ReadMode.LEASE) {
+            role.onUnreachable(member);
+        } else if (role instanceof Follower && member != 0 && member == role.leader()) {
+            state.clock.hurry(state.votersBefore(member));
+            enter(state.mayCampaign() ? Candidate.race(state) : Follower.following(state, 0));
+        }
     }
 
     public void snapshotDelivered(long member) {

@@ -51,6 +51,10 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private final long maxUnappliedEntries;
     private final int electionTicks;
     private long nowTick;
+
+    /** The term of a leader that is reported as gone, until an entry of a later term is applied; otherwise 0. */
+    private long goneTerm;
+
     private volatile RaftStatus status;
 
     RaftLoop(
@@ -224,7 +228,22 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
 
     void applied(long index) {
         core.applied(index);
-        proposals.applied(core.log().termAt(index), nowTick, electionTicks);
+        long term = core.log().termAt(index);
+        // A leader that is gone forwards nothing to its successor, so there is nothing to wait for.
+        boolean followsGoneLeader = goneTerm != 0 && term > goneTerm;
+        proposals.applied(term, nowTick, followsGoneLeader ? 0 : electionTicks);
+        if (followsGoneLeader) {
+            goneTerm = 0;
+            proposals.expire(nowTick);
+        }
+    }
+
+    void gone(long member) {
+        RaftStatus before = core.status();
+        if (before.leader() == member) {
+            goneTerm = before.term();
+        }
+        core.gone(member);
     }
 
     void membershipApplied(Membership membership) {

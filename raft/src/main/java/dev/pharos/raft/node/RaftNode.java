@@ -212,6 +212,11 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
         offer(loop -> loop.core().unreachable(member));
     }
 
+    @Override
+    public void gone(long member) {
+        offer(loop -> loop.gone(member));
+    }
+
     private void offer(LoopInput<R> input) {
         if (!parts.mailbox().offer(input)) {
             observer.onDropped();

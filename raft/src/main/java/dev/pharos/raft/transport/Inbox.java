@@ -12,4 +12,10 @@ public interface Inbox {
 
     /** Reports that messages to this member were lost, or probably were. */
     void unreachable(long member);
+
+    /**
+     * Reports that the process of this member has probably ended. If it was the leader, the election starts at once. A
+     * wrong report does no harm to the log, and deposes no leader that a majority still follows.
+     */
+    void gone(long member);
 }

@@ -151,13 +151,14 @@ class CoreFuzzTest {
 
         private void takeRareStep() {
             long member = random.nextInt(6);
-            switch (random.nextInt(7)) {
+            switch (random.nextInt(8)) {
                 case 0 -> core.transferLeadership(member);
                 case 1 -> core.campaign();
                 case 2 -> core.unreachable(member);
                 case 3 -> core.snapshotDelivered(member);
                 case 4 -> core.diskStartsAt(core.status().applied() - random.nextInt(5));
                 case 5 -> completeRecall();
+                case 6 -> core.gone(member);
                 default -> core.snapshotFailed(member);
             }
         }

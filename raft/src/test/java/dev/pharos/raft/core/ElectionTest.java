@@ -413,4 +413,34 @@ class ElectionTest {
         assertThat(roleAfter(driver, 2 * CoreTestDriver.ELECTION_TICKS - 2)).isEqualTo(RoleName.FOLLOWER);
         assertThat(roleAfter(driver, 1)).isEqualTo(RoleName.PRE_CANDIDATE);
     }
+
+    @Test
+    void a_leader_that_is_gone_is_forgotten_and_the_campaign_is_repeated_soon_but_not_for_ever() {
+        CoreTestDriver driver = EMPTY.with(PRE_VOTE).followerOfTwo(PATIENT);
+        driver.core().gone(3);
+        assertThat(driver.core().status().leader()).isEqualTo(2);
+        driver.core().gone(2);
+        assertThat(driver.core().status().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+        driver.drain();
+
+        assertThat(campaignsWithin(driver, CoreTestDriver.ELECTION_TICKS)).isEqualTo(3);
+        campaignsWithin(driver, CoreTestDriver.ELECTION_TICKS);
+        assertThat(campaignsWithin(driver, CoreTestDriver.ELECTION_TICKS)).isZero();
+    }
+
+    private static int campaignsWithin(CoreTestDriver driver, int ticks) {
+        int campaigns = 0;
+        for (int tick = 0; tick < ticks; tick++) {
+            driver.tick(1);
+            campaigns += driver.core().ready().sendNow().isEmpty() ? 0 : 1;
+        }
+        return campaigns;
+    }
+
+    @Test
+    void a_leader_is_not_forgotten_without_pre_votes() {
+        CoreTestDriver driver = EMPTY.followerOfTwo(PATIENT);
+        driver.core().gone(2);
+        assertThat(driver.core().status().leader()).isEqualTo(2);
+    }
 }

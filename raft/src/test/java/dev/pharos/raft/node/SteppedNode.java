@@ -69,6 +69,10 @@ public final class SteppedNode<R> {
         parts.mailbox().offer(loop -> loop.core().unreachable(member));
     }
 
+    public void gone(long member) {
+        parts.mailbox().offer(loop -> loop.gone(member));
+    }
+
     public CompletableFuture<R> propose(long requestId, Payload command) {
         return propose(requestId, Proposal.command(command));
     }

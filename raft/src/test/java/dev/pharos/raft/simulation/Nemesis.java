@@ -61,6 +61,9 @@ final class Nemesis {
         group.scheduler().after(1 + random.nextInt(2 * faults.meanPause()), () -> {
             if (!stopped) {
                 injectFault();
+                if (random.nextBoolean()) {
+                    reportGone(victim());
+                }
                 scheduleNext();
             }
         });
@@ -115,6 +118,7 @@ final class Nemesis {
         if (random.nextInt(3) == 0) {
             group.trace().line(group.scheduler().now(), member.id() + " is killed");
             member.kill();
+            reportGone(member);
         } else {
             group.trace().line(group.scheduler().now(), member.id() + " crashes, " + mode);
             member.crash(mode);
@@ -122,6 +126,23 @@ final class Nemesis {
         group.scheduler().after(1 + random.nextInt(900), () -> group.restart(member));
         if (random.nextInt(4) == 0) {
             member.tryDamage();
+        }
+    }
+
+    /** Most members learn, one after the other, that a member is gone, whether it is or not. */
+    private void reportGone(SimMember suspect) {
+        group.statistics().count(suspect.isUp() ? "fault.member falsely reported as gone" : "members reported as gone");
+        for (SimMember member : group.members()) {
+            if (member != suspect && random.nextInt(4) > 0) {
+                group.scheduler().after(random.nextInt(30), () -> {
+                    if (member.isUp() && !stopped) {
+                        group.trace()
+                                .line(group.scheduler().now(), member.id() + " takes " + suspect.id() + " for gone");
+                        member.node().gone(suspect.id());
+                        member.pump();
+                    }
+                });
+            }
         }
     }
 

@@ -50,15 +50,16 @@ final class SimulationTest {
     void a_run_is_full_of_events() {
         assumeTrue(SimulationSettings.seed().isEmpty(), "one seed is replayed");
         Statistics all = new Statistics();
-        for (long seed = 1; seed <= 40; seed++) {
+        for (long seed = 1; seed <= 50; seed++) {
             all.add(Simulation.run(seed, STEPS).statistics());
         }
         assertThat(all.get("elections won")).isGreaterThan(80);
         assertThat(all.get("operations answered")).isGreaterThan(1000);
         assertThat(all.get("membership changes made")).isGreaterThan(20);
         assertThat(all.get("snapshots restored")).isGreaterThan(20);
+        assertThat(all.get("fault.member falsely reported as gone")).isGreaterThan(100);
         assertThat(all.get("disk.crash")).isGreaterThan(100);
         assertThat(all.get("fault.message lost")).isGreaterThan(500);
-        assertThat(all.get("histories checked")).isEqualTo(40);
+        assertThat(all.get("histories checked")).isEqualTo(50);
     }
 }

@@ -28,6 +28,7 @@ final class InputCommands {
         commands.put("read", InputCommands::read);
         commands.put("transfer", InputCommands::transfer);
         commands.put("unreachable", InputCommands::unreachable);
+        commands.put("gone", InputCommands::gone);
         commands.put("snapshot-status", InputCommands::snapshotStatus);
     }
 
@@ -103,6 +104,11 @@ final class InputCommands {
     /** {@code unreachable MEMBER PEER}. */
     private static void unreachable(ScenarioGroup group, Arguments arguments, Transcript out) {
         group.member(arguments.number(0)).core().unreachable(arguments.number(1));
+    }
+
+    /** {@code gone MEMBER PEER}. */
+    private static void gone(ScenarioGroup group, Arguments arguments, Transcript out) {
+        group.member(arguments.number(0)).core().gone(arguments.number(1));
     }
 
     /** {@code snapshot-status MEMBER RECEIVER delivered|failed}. */

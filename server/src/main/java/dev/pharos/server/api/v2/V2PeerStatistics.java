@@ -67,6 +67,11 @@ public final class V2PeerStatistics {
                 follower(member).onFailed();
                 node.unreachable(member);
             }
+
+            @Override
+            public void gone(long member) {
+                node.gone(member);
+            }
         };
     }
 

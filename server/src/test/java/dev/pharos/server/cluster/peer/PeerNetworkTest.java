@@ -103,6 +103,18 @@ final class PeerNetworkTest {
     }
 
     @Test
+    void a_member_that_closes_its_streams_and_refuses_new_ones_is_gone() {
+        TestMember one = member(1);
+        TestMember two = TestMember.start(2);
+        TestMember.connect(one, two);
+        exchange(two, one);
+        assertThat(one.inbox.goneReports()).isZero();
+        two.close();
+
+        Await.until("2 is reported as gone", () -> one.inbox.goneReports() > 0);
+    }
+
+    @Test
     void streams_reconnect_when_a_member_restarts() {
         TestMember one = member(1);
         TestMember two = TestMember.start(2);

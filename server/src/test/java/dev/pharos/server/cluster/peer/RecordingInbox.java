@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Records received messages. Thread-safe. */
 final class RecordingInbox implements Inbox {
     private final BlockingQueue<RaftMessage> messages = new LinkedBlockingQueue<>();
+    private final AtomicInteger goneReports = new AtomicInteger();
     private final AtomicInteger losses = new AtomicInteger();
 
     @Override
@@ -25,6 +26,15 @@ final class RecordingInbox implements Inbox {
     @Override
     public void unreachable(long member) {
         losses.incrementAndGet();
+    }
+
+    @Override
+    public void gone(long member) {
+        goneReports.incrementAndGet();
+    }
+
+    int goneReports() {
+        return goneReports.get();
     }
 
     int losses() {

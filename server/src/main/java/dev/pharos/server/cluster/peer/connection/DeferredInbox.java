@@ -29,4 +29,11 @@ public final class DeferredInbox {
             target.unreachable(member);
         }
     }
+
+    public void gone(long member) {
+        Inbox target = inbox;
+        if (target != null) {
+            target.gone(member);
+        }
+    }
 }

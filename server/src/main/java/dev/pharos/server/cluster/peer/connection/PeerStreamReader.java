@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  *      |                                                       v
  *      +------- rejected, no response -------------------> waiting ---> connecting
  * </pre>
+ *
+ * <p>After an open stream is lost, the first attempt doesn't wait. If it fails too, the member's process has probably
+ * ended, and Raft is told so.
  */
 // The handler reports the result of a connection attempt.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -25,6 +28,11 @@ final class PeerStreamReader {
     private final EventLoop loop;
     private @Nullable Channel channel;
     private boolean closed;
+
+    /** Whether the current attempt to connect follows the loss of the stream at once. */
+    private boolean isProbing;
+
+    private long probedAt = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
     PeerStreamReader(
             PeerConnectionContext context,
@@ -93,11 +101,16 @@ final class PeerStreamReader {
     }
 
     void opened() {
+        isProbing = false;
+
         status.markActive();
         context.listener().streamOpened(member, type);
     }
 
     void connectFailed(PeerUrl url, String reason) {
+        if (isProbing && !closed) {
+            context.inbox().gone(member);
+        }
         addresses.markFailed(url);
         reportFailed(reason);
     }
@@ -120,18 +133,26 @@ final class PeerStreamReader {
 
     private void reportLost(String reason) {
         context.listener().streamLost(member, type, reason);
-        reconnectLater();
+        // A stream that is closed as soon as it is open must not cause a busy loop.
+        long now = System.nanoTime();
+        isProbing = now - probedAt > context.options().redialPause().toNanos();
+        probedAt = now;
+        reconnect();
     }
 
     private void reportFailed(String reason) {
         status.markFailed("cannot open the " + type.pathName() + " stream: " + reason);
-        reconnectLater();
+        isProbing = false;
+        reconnect();
     }
 
-    private void reconnectLater() {
+    private void reconnect() {
         channel = null;
         if (!closed && !loop.isShuttingDown()) {
-            loop.schedule(this::connect, context.options().redialPause().toNanos(), TimeUnit.NANOSECONDS);
+            loop.schedule(
+                    this::connect,
+                    isProbing ? 0 : context.options().redialPause().toNanos(),
+                    TimeUnit.NANOSECONDS);
         }
     }
 }
