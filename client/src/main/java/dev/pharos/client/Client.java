@@ -4,6 +4,7 @@ import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
 import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.lease.AsyncLeases;
@@ -17,6 +18,9 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.Internal;
+import dev.pharos.wire.proto.pharospb.TurnRequest;
+import dev.pharos.wire.proto.pharospb.TurnsGrpc;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +132,27 @@ public final class Client implements AutoCloseable {
      */
     public Watcher watchAsync(WatchOptions options, WatchListener listener) {
         return watchClient.open(options, listener, WatchStartPolicy.ENDLESS);
+    }
+
+    /**
+     * Lets the server wait until a key is the oldest one of a queue. The future completes on a callback thread.
+     *
+     * @param queue its keys start with this name and a slash
+     * @return empty if the server isn't known to offer that
+     * @hidden
+     */
+    @Internal
+    public Optional<CompletableFuture<?>> awaitTurn(String queue, String key, long createRevision) {
+        if (!channel.hasOwnCalls()) {
+            return Optional.empty();
+        }
+        TurnRequest request = TurnRequest.newBuilder()
+                .setName(namespace.addPrefix(Bytes.fromUtf8(queue)).toByteString())
+                .setKey(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString())
+                .setCreateRevision(createRevision)
+                .build();
+        return Optional.of(dispatcher.dispatch(
+                channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED))));
     }
 
     /**

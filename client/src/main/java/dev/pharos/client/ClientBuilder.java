@@ -43,6 +43,7 @@ public final class ClientBuilder {
     private MessageLimits messageLimits = MessageLimits.defaults();
     private Duration failbackInterval = FAILBACK_INTERVAL;
     private Optional<Duration> autoSyncInterval = Optional.empty();
+    private boolean isMultiplexing = true;
     private Namespace namespace = Namespace.NONE;
     private Duration callTimeout = CALL_TIMEOUT;
     private Optional<Executor> callbackExecutor = Optional.empty();
@@ -165,6 +166,15 @@ public final class ClientBuilder {
         return this;
     }
 
+    /**
+     * Sets whether short calls share one long-lived stream to a Pharos server, which is faster; by default they do. Turn
+     * it off behind a gRPC proxy that limits the duration of streams. With etcd, the setting has no effect.
+     */
+    public ClientBuilder multiplexing(boolean isEnabled) {
+        isMultiplexing = isEnabled;
+        return this;
+    }
+
     /** Adds this prefix to all keys that are sent, and removes it from all keys that are received. */
     public ClientBuilder namespace(String prefix) {
         namespace = new Namespace(Bytes.fromUtf8(prefix));
@@ -224,7 +234,8 @@ public final class ClientBuilder {
                 keepAlive,
                 messageLimits,
                 failbackInterval,
-                autoSyncInterval);
+                autoSyncInterval,
+                isMultiplexing);
         ClusterChannel channel =
                 IncompatibleLibraryError.explainLinkageErrors(() -> ClusterChannel.open(options, metrics));
         if (tls.isPresent() && endpoints.stream().allMatch(Endpoint::isPlaintext)) {

@@ -64,6 +64,7 @@ import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
+import dev.pharos.server.network.MultiplexService;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveLimits;
 import dev.pharos.server.network.tls.MemberTls;
@@ -424,11 +425,13 @@ public final class KvServer implements AutoCloseable {
         ResponseMemoryLimiter jsonMemory =
                 (headers, bytes) -> services.reserveJsonMemory(authenticator.tenantOfGatewayCall(headers), bytes);
         HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);
+        MultiplexService multiplexer = new MultiplexService(grpc);
         ClientEndpoints endpoints = new ClientEndpoints(
                         componentOptions, eventLoops, connectionLimits, tls.clients(), log)
-                .open(grpc, inProcessServer, http);
+                .open(multiplexer.allServices(), inProcessServer, http);
         clientResources.register(endpoints::close);
         resources.register(() -> endpoints.drain(() -> {
+            multiplexer.stop();
             services.endStreams();
             v2.endWatches();
             console.endStreams();

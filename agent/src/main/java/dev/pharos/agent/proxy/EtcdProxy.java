@@ -18,6 +18,7 @@ import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
 import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Context;
@@ -107,8 +108,9 @@ public final class EtcdProxy implements AutoCloseable {
     public AutoCloseable listen(ProxyListener.Options listenerOptions) throws IOException {
         HandlerRegistry methods = new HandlerRegistry() {
             @Override
-            public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
-                return define(EtcdMethod.named(fullName));
+            public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
+                // Their keys would bypass the namespace and the views. Clients fall back on etcd's calls.
+                return fullName.startsWith(Multiplexing.OWN_METHODS) ? null : define(EtcdMethod.named(fullName));
             }
         };
         ProxyListener listener = ProxyListener.open(listenerOptions, upstream.loop(), methods, this::page);

@@ -87,7 +87,8 @@ final class GrpcRequestFilter extends Http2FrameListenerDecorator {
         grpc.decoder().frameListener(new FloodGuard(filter, System::nanoTime));
     }
 
-    private void start(ChannelHandlerContext ctx, int streamId, Http2Headers headers, Http2Call.StartAction action)
+    private void start(
+            ChannelHandlerContext ctx, int streamId, Http2Headers headers, Http2Call.StartAction<Http2Exception> action)
             throws Http2Exception {
         context = ctx;
         Http2Call call = new Http2Call(grpc, ctx, streamId);

@@ -35,16 +35,17 @@ public final class Http2Call {
     }
 
     /** An action that may start a call. */
-    interface StartAction {
-        void run() throws Http2Exception;
+    interface StartAction<E extends Exception> {
+        void run() throws E;
     }
 
-    void runAsCurrent(StartAction action) throws Http2Exception {
+    <E extends Exception> void runAsCurrent(StartAction<E> action) throws E {
+        Http2Call outer = CURRENT.get();
         CURRENT.set(this);
         try {
             action.run();
         } finally {
-            CURRENT.set(null);
+            CURRENT.set(outer);
         }
     }
 

@@ -31,6 +31,7 @@ import dev.pharos.server.api.grpc.WatchService;
 import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.server.api.locks.LockService;
+import dev.pharos.server.api.locks.TurnService;
 import dev.pharos.server.cluster.peer.DowngradeRequestHandler;
 import dev.pharos.server.cluster.peer.HashKvRequestHandler;
 import dev.pharos.server.cluster.peer.LeaseRequestHandler;
@@ -121,6 +122,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new AuthService(new AuthOperations(member), context.authenticator()).bindService(),
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
+                new TurnService(localClient).bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
     }

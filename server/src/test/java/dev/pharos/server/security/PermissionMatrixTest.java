@@ -8,6 +8,7 @@ import dev.pharos.server.api.gateway.GatewayRoutes;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -77,6 +78,9 @@ class PermissionMatrixTest {
             Resign               | p        | leader {name: 'app' key: 'app/k' rev: 1}
             Leader               | p        | name: 'app'
             Observe              | p        | name: 'app'
+            AwaitTurn            | p        | name: 'app' key: 'app/k' create_revision: 2
+            AwaitTurn            |          | name: 'app' key: 'secret' create_revision: 2
+            Multiplex            | - n r w p| calls {id: 1 method: 'etcdserverpb.KV/Put' request: '\\n\\005app/k'}
             MemberAdd            |          |
             MemberRemove         |          |
             MemberUpdate         |          |
@@ -160,6 +164,11 @@ class PermissionMatrixTest {
                 assertThat(refusalIn(as(user).outcome(method, row[2])))
                         .as("%s: %s", user, row[2])
                         .isEqualTo(expected);
+                if (Multiplexing.CARRIED.contains(UserClient.METHODS.get(method).getFullMethodName())) {
+                    assertThat(refusalIn(as(user).carriedOutcome(method, row[2])))
+                            .as("%s in the stream: %s", user, row[2])
+                            .isEqualTo(expected);
+                }
                 for (String path : pathsOf(method)) {
                     assertThat(refusalIn(post(path, as(user), UserClient.request(method, row[2]))))
                             .as("%s at %s: %s", user, path, row[2])

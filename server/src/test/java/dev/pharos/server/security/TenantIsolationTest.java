@@ -11,6 +11,7 @@ import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.proxy.ServerProxy;
+import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
@@ -72,6 +73,7 @@ class TenantIsolationTest {
     private static Connection connection;
     private static UserClient root;
     private static UserClient greedy;
+    private static long waiterRevision;
 
     /** The agent can't tell users apart, so there the greedy client has an address of its own. */
     private static String source;
@@ -96,6 +98,9 @@ class TenantIsolationTest {
         root.call("LeaseGrant", "ID: 2 TTL: 6000");
         root.call("LeaseGrant", "ID: 3 TTL: 6000");
         changeWatchedKey();
+        waiterRevision = ((PutResponse) root.call("Put", "key: 'app/waiter'"))
+                .getHeader()
+                .getRevision();
         proxy = ServerProxy.processInFrontOf(endpoint, own);
         source = proxy.endpoint().equals(endpoint) ? "127.0.0.1" : "127.0.0.2";
         connection = Connection.to(proxy.endpoint());
@@ -144,7 +149,7 @@ class TenantIsolationTest {
     @MethodSource("methodNames")
     void a_flood_of_one_method_harms_only_its_sender(String name) throws IOException {
         MethodDescriptor<?, ?> method = methods().get(name);
-        String text = name.startsWith("grpc.") ? null : REQUESTS.get(method.getBareMethodName());
+        String text = name.startsWith("grpc.") ? null : requestOf(method.getBareMethodName());
         Message request = text != null
                 ? UserClient.request(method.getBareMethodName(), text)
                 : (Message) ((PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
@@ -164,6 +169,19 @@ class TenantIsolationTest {
                 "the greedy user is served again",
                 () -> greedy.outcome("Put", "key: 'app/k' value: '" + VALUE + "'")
                         .equals("OK"));
+    }
+
+    private static String requestOf(String method) {
+        String turn = "name: 'app/lock' key: 'app/waiter' create_revision: " + waiterRevision;
+        return switch (method) {
+            case "AwaitTurn" -> turn;
+            case "Multiplex" ->
+                UserClient.batch(
+                        UserClient.carried(1, "AwaitTurn", turn),
+                        UserClient.carried(2, "Txn", "success {request_range {key: 'app/lock/1'}}"),
+                        UserClient.carried(3, "Range", "key: 'app/lock/1'"));
+            default -> REQUESTS.get(method);
+        };
     }
 
     /** Returns the request once for each field that can be long, also one level down, and with an unknown field. */

@@ -13,6 +13,12 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.pharospb.Answer;
+import dev.pharos.wire.proto.pharospb.AnswerBatch;
+import dev.pharos.wire.proto.pharospb.Call;
+import dev.pharos.wire.proto.pharospb.CallBatch;
+import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import io.grpc.CallOptions;
@@ -24,6 +30,7 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +59,9 @@ record UserClient(Channel channel, String token) {
                         MaintenanceGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor(),
                         LockGrpc.getServiceDescriptor(),
-                        ElectionGrpc.getServiceDescriptor())
+                        ElectionGrpc.getServiceDescriptor(),
+                        CallsGrpc.getServiceDescriptor(),
+                        TurnsGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(
                         method -> methods.put(method.getBareMethodName(), (MethodDescriptor<Message, Message>) method));
@@ -127,6 +136,24 @@ record UserClient(Channel channel, String token) {
         } catch (CompletionException failure) {
             return withoutPrefix(String.valueOf(Status.fromThrowable(failure).getDescription()));
         }
+    }
+
+    /** Like {@link #outcome}, for a call that the stream of calls carries. */
+    String carriedOutcome(String method, String text) {
+        Answer answer = ((AnswerBatch) call("Multiplex", batch(carried(1, method, text)))).getAnswers(0);
+        return answer.getCode() == 0 ? "OK" : withoutPrefix(answer.getMessage());
+    }
+
+    static Call carried(long id, String method, String text) {
+        return Call.newBuilder()
+                .setId(id)
+                .setMethod(METHODS.get(method).getFullMethodName())
+                .setRequest(request(method, text).toByteString())
+                .build();
+    }
+
+    static String batch(Call... calls) {
+        return CallBatch.newBuilder().addAllCalls(List.of(calls)).build().toString();
     }
 
     static String withoutPrefix(String error) {

@@ -25,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls and opens streams to any serving member of the cluster, with failover, retries and login.
@@ -222,6 +223,23 @@ public final class ClusterChannel implements AutoCloseable {
                 ? ConnectionAcquisition.acquire(
                         activeEndpoint, leaderRequirement, () -> CompletableFuture.completedFuture(NO_TOKEN))
                 : ConnectionAcquisition.acquire(activeEndpoint, leaderRequirement, authTokens::get);
+    }
+
+    /** Returns the stream that may carry a request; null if the request must be made alone. */
+    @Nullable
+    Multiplexer multiplexerFor(RpcRequest<?, ?> request, AuthenticatedConnection target) {
+        if (!options.isMultiplexing() || !RpcSemantics.isCarried(request)) {
+            return null;
+        }
+        int maxBytes = options.messageLimits().maxReceiveBytes();
+        GrpcConnection connection = target.connection();
+        return connection.multiplexer(
+                target.token(), () -> new Multiplexer(connection.channel(), target.token(), eventLoop(), maxBytes));
+    }
+
+    /** Whether the member that calls go to is known to have those that etcd lacks. */
+    public boolean hasOwnCalls() {
+        return activeEndpoint.active().filter(GrpcConnection::hasOwnCalls).isPresent();
     }
 
     ActiveEndpoint<GrpcConnection> activeEndpoint() {

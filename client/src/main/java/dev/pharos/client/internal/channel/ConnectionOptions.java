@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  * @param connectTimeout for one connection attempt, a login, and a member's health check
  * @param failbackInterval after which time, varied by up to 50 %, the client tries to return to its preferred member
  * @param autoSyncInterval how often the endpoints are updated from the cluster's member list; empty for never
+ * @param isMultiplexing whether the client may use the calls that Pharos has in addition to etcd's
  */
 public record ConnectionOptions(
         List<Endpoint> endpoints,
@@ -24,7 +25,8 @@ public record ConnectionOptions(
         KeepAlive keepAlive,
         MessageLimits messageLimits,
         Duration failbackInterval,
-        Optional<Duration> autoSyncInterval) {
+        Optional<Duration> autoSyncInterval,
+        boolean isMultiplexing) {
     /**
      * How the client gets its token.
      *
@@ -78,6 +80,7 @@ public record ConnectionOptions(
                 keepAlive,
                 messageLimits,
                 failbackInterval,
-                Optional.empty());
+                Optional.empty(),
+                isMultiplexing);
     }
 }

@@ -8,6 +8,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link MemberConnection} over a gRPC channel to one endpoint. Thread-safe. */
 final class GrpcConnection implements MemberConnection {
@@ -26,6 +28,11 @@ final class GrpcConnection implements MemberConnection {
 
     private volatile String lastFailure = NO_ANSWER;
 
+    /** Guarded by {@code this}, like the counter. */
+    private @Nullable Multiplexer multiplexer;
+
+    private int calls;
+
     /** @param timeoutNanos for a connection attempt and for a health check */
     GrpcConnection(Endpoint endpoint, ManagedChannel channel, long timeoutNanos) {
         this.endpoint = endpoint;
@@ -40,6 +47,27 @@ final class GrpcConnection implements MemberConnection {
 
     ManagedChannel channel() {
         return channel;
+    }
+
+    /** Returns the stream for calls with this token, if there is one. A program with only one call opens none. */
+    synchronized @Nullable Multiplexer multiplexer(AuthToken token, Supplier<Multiplexer> factory) {
+        if (multiplexer == null ? ++calls > 1 : multiplexer.needsReplacement(token)) {
+            retireMultiplexer();
+            multiplexer = factory.get();
+            multiplexer.start();
+        }
+        return multiplexer;
+    }
+
+    /** Whether the member has shown that it has the calls that etcd lacks. */
+    synchronized boolean hasOwnCalls() {
+        return multiplexer != null && multiplexer.takesCalls();
+    }
+
+    private synchronized void retireMultiplexer() {
+        if (multiplexer != null) {
+            multiplexer.retire();
+        }
     }
 
     @Override
@@ -133,6 +161,7 @@ final class GrpcConnection implements MemberConnection {
     private void reconnect() {
         connectStartedAt = System.nanoTime();
         connectionId = new Object();
+        retireMultiplexer();
         channel.enterIdle();
     }
 
@@ -146,6 +175,7 @@ final class GrpcConnection implements MemberConnection {
 
     @Override
     public void shutdown() {
+        retireMultiplexer();
         channel.shutdown();
     }
 

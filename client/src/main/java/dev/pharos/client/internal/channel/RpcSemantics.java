@@ -1,5 +1,7 @@
 package dev.pharos.client.internal.channel;
 
+import com.google.protobuf.MessageLite;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import java.util.Set;
@@ -10,6 +12,8 @@ import java.util.Set;
  */
 final class RpcSemantics {
     private static final String MAINTENANCE = "etcdserverpb.Maintenance";
+
+    private static final int MAX_CARRIED_PAIRS = 64;
 
     private static final Set<String> READS = Set.of(
             "etcdserverpb.KV/Range",
@@ -22,7 +26,8 @@ final class RpcSemantics {
             "etcdserverpb.Auth/UserGet",
             "etcdserverpb.Auth/UserList",
             "etcdserverpb.Auth/RoleGet",
-            "etcdserverpb.Auth/RoleList");
+            "etcdserverpb.Auth/RoleList",
+            Multiplexing.AWAIT_TURN);
 
     private RpcSemantics() {}
 
@@ -47,5 +52,21 @@ final class RpcSemantics {
      */
     static boolean isRead(RpcRequest<?, ?> request) {
         return READS.contains(request.method().getFullMethodName());
+    }
+
+    /** Whether the request is short, and its response probably too, so that it can share a stream with others. */
+    static boolean isCarried(RpcRequest<?, ?> request) {
+        boolean mayBeLong = request.request() instanceof RangeRequest range
+                && !range.getRangeEnd().isEmpty()
+                && !range.getCountOnly()
+                && (range.getLimit() <= 0 || range.getLimit() > MAX_CARRIED_PAIRS);
+        return !mayBeLong
+                && Multiplexing.CARRIED.contains(request.method().getFullMethodName())
+                && ((MessageLite) request.request()).getSerializedSize() <= Multiplexing.BATCH_BYTES;
+    }
+
+    /** Whether the response may take any time, so that a late one says nothing about the member. */
+    static boolean waits(RpcRequest<?, ?> request) {
+        return request.method().getFullMethodName().equals(Multiplexing.AWAIT_TURN);
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.client.internal.channel;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.pharos.client.internal.channel.ConnectionAcquisition.AuthenticatedConnection;
 import dev.pharos.client.internal.failover.FailoverContext;
@@ -11,12 +12,14 @@ import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.ExponentialBackoff;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.RetryPolicy;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +104,9 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     private void send(AuthenticatedConnection target) {
         Attempt next = new Attempt(target);
         if (!answer.isDone() && registerAttempt(next)) {
-            channel.activeEndpoint().onRequestSent(this, target.connection().connectionId());
+            if (!RpcSemantics.waits(request)) {
+                channel.activeEndpoint().onRequestSent(this, next.connectionId);
+            }
             next.start();
         }
     }
@@ -110,7 +115,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         if (failed != latest || isStopped || answer.isDone()) {
             return;
         }
-        FailureKind kind = FailureKind.of(status, failed.tracer.mayHaveArrived(status));
+        FailureKind kind = FailureKind.of(status, failed.mayHaveArrived(status));
         boolean needsNewToken = EtcdError.withMessage(status.getDescription())
                 .filter(EtcdError::wantsNewToken)
                 .isPresent();
@@ -171,7 +176,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         if (running != null) {
             // Cancel first, then look: otherwise the request could be sent in between.
             running.cancel();
-            if (running.tracer.mayHaveArrived(Status.CANCELLED)) {
+            if (running.mayHaveArrived(Status.CANCELLED)) {
                 mayBeApplied = true;
             }
         }
@@ -218,7 +223,13 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
 
     @Override
     public void onActiveEndpointChanged(GrpcConnection active) {
-        // A unary call ends soon.
+        // Other calls end soon, or are moved when they are overdue.
+        Attempt running = latest;
+        if (RpcSemantics.waits(request) && running != null && running.connectionId != active.connectionId()) {
+            latest = null;
+            running.cancel();
+            moveTo(active);
+        }
     }
 
     @Override
@@ -229,19 +240,19 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     }
 
     /** Receives the response of one attempt. */
-    private final class Attempt extends ClientCall.Listener<A> {
+    private final class Attempt extends ClientCall.Listener<A> implements Multiplexer.Receiver {
         private final AuthenticatedConnection target;
+        private final Object connectionId;
         private final SendTracer tracer = new SendTracer();
-        private final ClientCall<Q, A> call;
-        private boolean isStarted;
+        private Multiplexer.@Nullable CarriedCall carried;
+        private @Nullable ClientCall<Q, A> alone;
         private volatile boolean isEnded;
         private @Nullable A received;
         private String explanation = "";
 
         Attempt(AuthenticatedConnection target) {
             this.target = target;
-            CallOptions options = CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(tracer);
-            this.call = target.connection().channel().newCall(request.method(), options);
+            this.connectionId = target.connection().connectionId();
         }
 
         /** Synchronized, so that the call can't be cancelled while it is being started. */
@@ -249,20 +260,63 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             if (isEnded) {
                 return;
             }
-            isStarted = true;
+            Multiplexer stream = channel.multiplexerFor(request, target);
+            carried = stream == null ? null : stream.tryStart(request, target.token(), leaderRequirement, this);
+            if (carried == null) {
+                startAlone();
+            }
+            answer.whenComplete((done, failure) -> cancel());
+        }
+
+        private void startAlone() {
+            CallOptions options = CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(tracer);
+            ClientCall<Q, A> call = target.connection().channel().newCall(request.method(), options);
+            alone = call;
             call.start(this, ClusterChannel.headers(target.token(), leaderRequirement));
             call.request(2);
             call.sendMessage(request.request());
             call.halfClose();
-            answer.whenComplete((done, failure) -> cancel());
         }
 
         synchronized void cancel() {
-            boolean isRunning = isStarted && !isEnded;
-            isEnded = true;
-            if (isRunning) {
-                call.cancel("the call has ended", null);
+            if (isEnded) {
+                return;
             }
+            isEnded = true;
+            if (alone != null) {
+                alone.cancel("the call has ended", null);
+            } else if (carried != null) {
+                carried.cancel();
+            }
+        }
+
+        synchronized boolean mayHaveArrived(Status status) {
+            return tracer.mayHaveArrived(status) || (carried != null && carried.mayHaveArrived());
+        }
+
+        @Override
+        public synchronized void onDeclined() {
+            if (!isEnded) {
+                startAlone();
+            }
+        }
+
+        @Override
+        public void onResponse(ByteString response) {
+            try {
+                received = request.method().parseResponse(Multiplexing.streamOf(response));
+            } catch (StatusRuntimeException malformed) {
+                onFailure(malformed.getStatus(), "");
+                return;
+            }
+            onSuccess();
+        }
+
+        @Override
+        public void onFailure(Status status, String statusExplanation) {
+            isEnded = true;
+            explanation = statusExplanation;
+            onAttemptFailed(this, FailureKind.resetToUnavailable(status));
         }
 
         @Override
@@ -272,12 +326,17 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
 
         @Override
         public void onClose(Status status, Metadata trailers) {
+            if (status.isOk()) {
+                onSuccess();
+            } else {
+                onFailure(status, ErrorExplanation.find(status, trailers));
+            }
+        }
+
+        private void onSuccess() {
             isEnded = true;
             A message = received;
-            if (!status.isOk()) {
-                explanation = ErrorExplanation.find(status, trailers);
-                onAttemptFailed(this, FailureKind.resetToUnavailable(status));
-            } else if (message == null) {
+            if (message == null) {
                 String text = "the server sent no response message";
                 fail(CallFailedException.of(Status.INTERNAL.withDescription(text), outcome(true)));
             } else {

@@ -64,6 +64,11 @@ public final class ActiveEndpoint<M extends MemberConnection> implements AutoClo
         this.detector = new StallDetector<>(context, new StallHandler());
     }
 
+    /** Returns the member that calls go to; empty while one is being searched. */
+    public Optional<M> active() {
+        return Optional.ofNullable(activeMember.get());
+    }
+
     /** Finds a member that serves, as far as is known. Searches until the future is cancelled. */
     public CompletableFuture<M> findServing() {
         return find(Requirement.SERVING);

@@ -42,7 +42,8 @@ final class StreamingCallTest {
                 KeepAlive.disabled(),
                 MessageLimits.defaults(),
                 Duration.ofMinutes(1),
-                Optional.empty());
+                Optional.empty(),
+                true);
         return ClusterChannel.open(options, ClientMetrics.NONE);
     }
 

@@ -64,7 +64,7 @@ final class Contender {
             } else if (response.succeeded()) {
                 revision = response.revision();
                 entered.accept(revision);
-                awaitPredecessor(response.get(0).first(), revision);
+                awaitTurn(response.get(0).first());
             } else {
                 revision = response.get(0).first().orElseThrow().createRevision();
                 entered.accept(revision);
@@ -101,6 +101,25 @@ final class Contender {
 
     private boolean isOwnKey(GetResult response) {
         return response.first().filter(key -> key.createRevision() == revision).isPresent();
+    }
+
+    /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
+    private void awaitTurn(Optional<KeyValue> predecessor) {
+        Optional<CompletableFuture<?>> turn = predecessor.isPresent() && isWaiting()
+                ? keys.client().awaitTurn(queue.name(), keys.key(), revision)
+                : Optional.empty();
+        if (turn.isEmpty()) {
+            awaitPredecessor(predecessor, revision);
+            return;
+        }
+        result.whenComplete((position, failure) -> turn.get().cancel(false));
+        turn.get().whenComplete((response, failure) -> {
+            if (failure == null) {
+                result.complete(new HeadPosition(keys, revision));
+            } else if (isWaiting()) {
+                checkPosition();
+            }
+        });
     }
 
     private void awaitPredecessor(Optional<KeyValue> predecessor, long readRevision) {

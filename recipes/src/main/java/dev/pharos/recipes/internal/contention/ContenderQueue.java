@@ -63,7 +63,7 @@ public final class ContenderQueue {
     /**
      * A queue whose contenders wait only for some of the others.
      *
-     * @param waitPrefix contenders wait for older keys with this prefix
+     * @param waitPrefix contenders wait for older keys with this prefix, which ends with a slash
      * @param keyPrefixes a contender writes one key with each of these prefixes, all at one revision
      */
     public static ContenderQueue ofPrefixes(Session session, String waitPrefix, String... keyPrefixes) {
@@ -183,6 +183,11 @@ public final class ContenderQueue {
 
     public Session session() {
         return session;
+    }
+
+    /** The prefix without its slash. */
+    String name() {
+        return waitPrefix.substring(0, waitPrefix.length() - 1);
     }
 
     /** Reads the last contender. */

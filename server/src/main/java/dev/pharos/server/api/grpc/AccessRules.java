@@ -15,6 +15,8 @@ import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
 import dev.pharos.wire.value.Bytes;
@@ -126,6 +128,8 @@ final class AccessRules {
     }
 
     private void addAuthRules() {
+        // Each call in the stream has its own rule.
+        require(anyone -> {}, CallsGrpc.getMultiplexMethod());
         require(anyone -> {}, AuthGrpc.getAuthenticateMethod(), AuthGrpc.getAuthStatusMethod());
         read(AuthGrpc.getUserGetMethod(), (authorizer, request) -> authorizer.requireRootOrUser(request.getName()));
         read(AuthGrpc.getRoleGetMethod(), (authorizer, request) -> authorizer.requireRootOrRole(request.getRole()));
@@ -177,6 +181,10 @@ final class AccessRules {
         coordinate(
                 ElectionGrpc.getCampaignMethod(),
                 (authorizer, request) -> checkContender(authorizer, request.getName()));
+        read(TurnsGrpc.getAwaitTurnMethod(), (authorizer, request) -> {
+            authorizer.require(Access.READ, queueOf(request.getName()));
+            authorizer.require(Access.READ, KeyRange.from(request.getKey(), ByteString.EMPTY));
+        });
         coordinate(LockGrpc.getUnlockMethod(), (authorizer, request) -> checkOwnKey(authorizer, request.getKey()));
         coordinate(
                 ElectionGrpc.getProclaimMethod(),

@@ -8,11 +8,13 @@ import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.ChargedCall.Transport;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FieldCount;
 import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.proto.pharospb.CallBatch;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -95,7 +97,9 @@ public final class AuthInterceptor implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         MethodDescriptor<Q, A> method = call.getMethodDescriptor();
         ClientCredentials credentials = authenticator.credentialsOf(call.getAttributes(), headers);
-        CallAudit audit = auditLog == null
+        // The calls that a stream carries have their own records, and are charged for their own requests.
+        boolean isCarrier = method.getFullMethodName().equals(Multiplexing.METHOD);
+        CallAudit audit = auditLog == null || isCarrier
                 ? null
                 : new CallAudit(auditLog, method.getFullMethodName(), credentials, member.auth());
         Http2Call http2 = Http2Call.current();
@@ -177,7 +181,8 @@ public final class AuthInterceptor implements ServerInterceptor {
                     return;
                 }
                 identifyAgain();
-                if (!call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
+                if (!(request instanceof CallBatch)
+                        && !call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
                     call.refuse(call.overdrawn());
                     return;
                 }

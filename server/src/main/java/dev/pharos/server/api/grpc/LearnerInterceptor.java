@@ -1,6 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Multiplexing;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -13,8 +14,11 @@ import java.util.function.BooleanSupplier;
  * whether they are serializable.
  */
 public final class LearnerInterceptor implements ServerInterceptor {
-    private static final Set<String> SERVED =
-            Set.of("etcdserverpb.KV/Range", "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Snapshot");
+    private static final Set<String> SERVED = Set.of(
+            "etcdserverpb.KV/Range",
+            "etcdserverpb.Maintenance/Status",
+            "etcdserverpb.Maintenance/Snapshot",
+            Multiplexing.METHOD);
 
     private final BooleanSupplier isLearner;
 

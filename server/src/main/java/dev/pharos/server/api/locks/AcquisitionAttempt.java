@@ -2,16 +2,13 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
-import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import dev.pharos.wire.value.KeyRange;
-import io.grpc.Status;
 import io.grpc.SynchronizationContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,9 +36,7 @@ final class AcquisitionAttempt {
     private CompletionStage<?> enqueuing = CompletableFuture.completedFuture(null);
 
     private @Nullable QueuedKey queuedKey;
-    private final List<LocalKvClient.OpenWatch> watches = new ArrayList<>();
-    /** Number of checks so far. Events from watches that were opened before the last check are ignored. */
-    private int checks;
+    private @Nullable CancellableResult<ResponseHeader> wait;
 
     /** What happens to the value of a key that the lease has enqueued before. */
     enum ExistingValue {
@@ -116,7 +111,7 @@ final class AcquisitionAttempt {
         boolean isFirst = first.isEmpty() || first.get(0).getCreateRevision() == own.createRevision();
         Runnable next = isFirst
                 ? () -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), enqueued.header()))
-                : () -> check(enqueued, own);
+                : () -> awaitTurn(enqueued, own);
         boolean needsUpdate = !response.getSucceeded()
                 && entry.existingValue() == ExistingValue.REPLACE
                 && !existing.getValue().equals(entry.value());
@@ -137,67 +132,9 @@ final class AcquisitionAttempt {
         });
     }
 
-    private void check(Enqueued enqueued, QueuedKey own) {
-        checks++;
-        onResult(store.txn(entry.keys().checkRequest(own)), response -> {
-            List<KeyValue> older = response.getResponses(0).getResponseRange().getKvsList();
-            List<KeyValue> current = response.getResponses(1).getResponseRange().getKvsList();
-            if (current.isEmpty() || current.get(0).getCreateRevision() != own.createRevision()) {
-                fail(new RequestRejectedException(EtcdError.LOCK_SESSION_EXPIRED));
-            } else if (older.isEmpty()) {
-                succeed(new Acquired(own, enqueued.lease(), enqueued.header(), response.getHeader()));
-            } else {
-                long fromRevision = response.getHeader().getRevision() + 1;
-                Runnable check = () -> check(enqueued, own);
-                watch(LockQueueKeys.rangeOf(older.get(0)), fromRevision, check);
-                watch(LockQueueKeys.rangeOf(current.get(0)), fromRevision, check);
-            }
-        });
-    }
-
-    private void watch(KeyRange range, long fromRevision, Runnable check) {
-        watches.add(store.watch(range, fromRevision, new DeleteWatcher(checks, check)));
-    }
-
-    /** Repeats the check when a watched key is deleted, or when a compaction may have hidden the deletion. */
-    private final class DeleteWatcher implements LocalKvClient.Watcher {
-        private final int openedAtCheck;
-        private final Runnable check;
-
-        DeleteWatcher(int openedAtCheck, Runnable check) {
-            this.openedAtCheck = openedAtCheck;
-            this.check = check;
-        }
-
-        @Override
-        public void onEvents(List<Event> events) {
-            if (events.stream().anyMatch(event -> event.getType() == Event.EventType.DELETE)) {
-                syncContext.execute(this::recheck);
-            }
-        }
-
-        @Override
-        public void onCanceled(long compactRevision, String reason) {
-            syncContext.execute(() -> {
-                if (compactRevision > 0) {
-                    recheck();
-                } else if (openedAtCheck == checks) {
-                    fail(Status.UNKNOWN.withDescription(reason).asRuntimeException());
-                }
-            });
-        }
-
-        private void recheck() {
-            if (!done && openedAtCheck == checks) {
-                closeWatches();
-                check.run();
-            }
-        }
-    }
-
-    private void closeWatches() {
-        watches.forEach(LocalKvClient.OpenWatch::close);
-        watches.clear();
+    private void awaitTurn(Enqueued enqueued, QueuedKey own) {
+        wait = QueueWait.start(store, entry.keys(), own, Freshness.LINEARIZABLE);
+        onResult(wait.outcome(), header -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), header)));
     }
 
     private void succeed(Acquired acquired) {
@@ -210,7 +147,9 @@ final class AcquisitionAttempt {
             return;
         }
         done = true;
-        closeWatches();
+        if (wait != null) {
+            wait.cancel();
+        }
         if (queuedKey == null) {
             enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));
         } else {

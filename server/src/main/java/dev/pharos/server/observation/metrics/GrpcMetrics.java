@@ -7,6 +7,7 @@ import dev.pharos.server.observation.metrics.instrument.Histogram;
 import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
 import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import dev.pharos.wire.internal.GoStatusText;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import io.grpc.Attributes;
@@ -117,7 +118,8 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         Method method = methods.get(fullMethodName);
         if (method == null) {
-            return bytesOnly;
+            // The calls that a stream carries count their own bytes.
+            return fullMethodName.equals(Multiplexing.METHOD) ? new ServerStreamTracer() {} : bytesOnly;
         }
         method.started.increment();
         method.requests.count(headers);

@@ -1,0 +1,286 @@
+package dev.pharos.client.internal.channel;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.proto.pharospb.Answer;
+import dev.pharos.wire.proto.pharospb.AnswerBatch;
+import dev.pharos.wire.proto.pharospb.Call;
+import dev.pharos.wire.proto.pharospb.CallBatch;
+import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream that carries the unary calls of one connection and one token, see {@code pharospb.Calls}. It takes calls only
+ * after the server has accepted it. Until then, and with etcd for ever, they are made alone.
+ *
+ * <p>Thread-safe. The gRPC call belongs to the event loop. Receivers are called there, without the lock.
+ */
+// The ignored futures belong to scheduled tasks.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
+    private static final long IDLE_SECONDS = 30;
+    private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNSUPPORTED_REOPEN_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final int MAX_ANSWER_BATCH_BYTES = 1 << 20;
+
+    /** Gets the outcome of a call, unless that is cancelled. */
+    interface Receiver {
+        void onResponse(ByteString response);
+
+        void onFailure(Status status, String explanation);
+
+        /** The call had no effect, and must be made alone. */
+        void onDeclined();
+    }
+
+    private final ClientCall<CallBatch, AnswerBatch> stream;
+    private final AuthToken token;
+    private final ScheduledExecutorService loop;
+    private final int maxResponseBytes;
+
+    /** Guarded by {@code this}, like all mutable fields. */
+    private final Map<Long, CarriedCall> open = new HashMap<>();
+
+    /** Calls and cancellations. */
+    private final Queue<Call> unsent = new ArrayDeque<>();
+
+    private long lastId;
+    private boolean isAccepted;
+    private boolean isRetired;
+    private boolean isSendScheduled;
+    private long replaceableAt = System.nanoTime() + REOPEN_NANOS;
+
+    Multiplexer(Channel channel, AuthToken token, ScheduledExecutorService loop, int maxResponseBytes) {
+        this.stream = channel.newCall(
+                CallsGrpc.getMultiplexMethod(), CallOptions.DEFAULT.withMaxInboundMessageSize(MAX_ANSWER_BATCH_BYTES));
+        this.token = token;
+        this.loop = loop;
+        this.maxResponseBytes = maxResponseBytes;
+    }
+
+    void start() {
+        loop.execute(() -> {
+            stream.start(this, ClusterChannel.headers(token, LeaderRequirement.NOT_REQUIRED));
+            stream.request(Integer.MAX_VALUE);
+            retireIfIdleSince(0);
+        });
+    }
+
+    private void retireIfIdleSince(long id) {
+        loop.schedule(
+                () -> {
+                    synchronized (this) {
+                        if (lastId == id && open.isEmpty()) {
+                            retire();
+                        } else if (!isRetired) {
+                            retireIfIdleSince(lastId);
+                        }
+                    }
+                },
+                IDLE_SECONDS,
+                TimeUnit.SECONDS);
+    }
+
+    synchronized boolean takesCalls() {
+        return isAccepted && !isRetired;
+    }
+
+    /** Whether it is time to open another stream for calls with this token. */
+    synchronized boolean needsReplacement(AuthToken current) {
+        return (isRetired || current != token) && System.nanoTime() - replaceableAt >= 0;
+    }
+
+    /** Takes no more calls, and ends the stream when the open ones have ended. */
+    synchronized void retire() {
+        if (!isRetired) {
+            isRetired = true;
+            sendSoon();
+        }
+    }
+
+    /** Starts a call. Returns null if it must be made alone. */
+    @Nullable
+    CarriedCall tryStart(RpcRequest<?, ?> request, AuthToken callToken, LeaderRequirement leader, Receiver receiver) {
+        if (callToken != token || !takesCalls()) {
+            return null;
+        }
+        Call.Builder call = Call.newBuilder()
+                .setMethod(request.method().getFullMethodName())
+                .setRequest(((MessageLite) request.request()).toByteString())
+                .setRequireLeader(leader == LeaderRequirement.REQUIRED);
+        synchronized (this) {
+            if (isRetired) {
+                return null;
+            }
+            CarriedCall carried = new CarriedCall(++lastId, receiver);
+            open.put(carried.id, carried);
+            unsent.add(call.setId(carried.id).build());
+            sendSoon();
+            return carried;
+        }
+    }
+
+    private void sendSoon() {
+        if (!isSendScheduled && !loop.isShutdown()) {
+            isSendScheduled = true;
+            loop.execute(this::send);
+        }
+    }
+
+    @Override
+    public void onReady() {
+        send();
+    }
+
+    private void send() {
+        synchronized (this) {
+            isSendScheduled = false;
+        }
+        for (CallBatch batch = nextBatch(); batch.getCallsCount() > 0; batch = nextBatch()) {
+            stream.sendMessage(batch);
+        }
+        if (isFinished()) {
+            stream.cancel("the stream is no longer used", null);
+        }
+    }
+
+    private synchronized boolean isFinished() {
+        return isRetired && open.isEmpty();
+    }
+
+    private synchronized CallBatch nextBatch() {
+        CallBatch.Builder batch = CallBatch.newBuilder();
+        int bytes = 0;
+        while (!unsent.isEmpty()
+                && stream.isReady()
+                && bytes < Multiplexing.BATCH_BYTES
+                && batch.getCallsCount() < Multiplexing.MAX_BATCH_CALLS) {
+            Call call = unsent.remove();
+            CarriedCall carried = open.get(call.getId());
+            if (carried != null) {
+                carried.isSent = true;
+            }
+            batch.addCalls(call);
+            bytes += call.getRequest().size();
+        }
+        return batch.build();
+    }
+
+    @Override
+    public synchronized void onHeaders(Metadata headers) {
+        isAccepted = true;
+    }
+
+    @Override
+    public void onMessage(AnswerBatch batch) {
+        for (Answer answer : batch.getAnswersList()) {
+            CarriedCall call;
+            synchronized (this) {
+                call = answer.getMore() ? open.get(answer.getId()) : open.remove(answer.getId());
+            }
+            if (call != null) {
+                call.receive(answer);
+            }
+        }
+        if (isFinished()) {
+            send();
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        List<CarriedCall> unanswered;
+        synchronized (this) {
+            isRetired = true;
+            if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+                replaceableAt = System.nanoTime() + UNSUPPORTED_REOPEN_NANOS;
+            }
+            unanswered = List.copyOf(open.values());
+            open.clear();
+            unsent.clear();
+        }
+        // The stream's own error says nothing about its calls, which may have been applied.
+        Status broken = Status.UNAVAILABLE
+                .withDescription(
+                        EtcdError.withMessage(status.getDescription()).isPresent()
+                                ? "the stream of calls has ended (" + status.getDescription() + ")"
+                                : status.getDescription())
+                .withCause(status.getCause());
+        for (CarriedCall call : unanswered) {
+            if (status.isOk() || !call.isSent) {
+                call.decline();
+            } else {
+                call.receiver.onFailure(broken, "");
+            }
+        }
+    }
+
+    /** A call in the stream. */
+    final class CarriedCall {
+        private final long id;
+        private final Receiver receiver;
+        private ByteString response = ByteString.EMPTY;
+        private volatile boolean isSent;
+
+        private CarriedCall(long id, Receiver receiver) {
+            this.id = id;
+            this.receiver = receiver;
+        }
+
+        /** Doesn't become true after {@link #cancel}. */
+        boolean mayHaveArrived() {
+            return isSent;
+        }
+
+        void cancel() {
+            synchronized (Multiplexer.this) {
+                if (open.remove(id) == null) {
+                    return;
+                }
+                if (isSent) {
+                    unsent.add(Call.newBuilder().setId(id).build());
+                } else {
+                    unsent.removeIf(call -> call.getId() == id);
+                }
+                sendSoon();
+            }
+        }
+
+        private void decline() {
+            isSent = false;
+            receiver.onDeclined();
+        }
+
+        private void receive(Answer answer) {
+            if (answer.getDeclined()) {
+                decline();
+            } else if (answer.getCode() != Status.Code.OK.value()) {
+                Status status = Status.fromCodeValue(answer.getCode()).withDescription(answer.getMessage());
+                receiver.onFailure(status, answer.getExplanation());
+            } else if (answer.getResponse().size() > maxResponseBytes - response.size()) {
+                cancel();
+                String text = "gRPC message exceeds maximum size " + maxResponseBytes;
+                receiver.onFailure(Status.RESOURCE_EXHAUSTED.withDescription(text), "");
+            } else {
+                response = response.concat(answer.getResponse());
+                if (!answer.getMore()) {
+                    receiver.onResponse(response);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package dev.pharos.server.api.locks;
+
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
+import dev.pharos.wire.proto.pharospb.TurnRequest;
+import dev.pharos.wire.proto.pharospb.TurnResponse;
+import dev.pharos.wire.proto.pharospb.TurnsGrpc;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Supplier;
+
+/** The service {@code pharospb.Turns}. It spares the next holder of a lock a watch and a read of its own. */
+public final class TurnService extends TurnsGrpc.TurnsImplBase {
+    private final Supplier<LocalKvClient> clientFactory;
+
+    /** @param clientFactory called on the thread of each call, so that the client acts for that caller */
+    public TurnService(Supplier<LocalKvClient> clientFactory) {
+        this.clientFactory = clientFactory;
+    }
+
+    @Override
+    public void awaitTurn(TurnRequest request, StreamObserver<TurnResponse> call) {
+        // The first key of a store has revision 2.
+        if (request.getCreateRevision() < 2) {
+            call.onError(Status.INVALID_ARGUMENT
+                    .withDescription("no key has the create revision " + request.getCreateRevision())
+                    .asRuntimeException());
+            return;
+        }
+        QueuedKey own = new QueuedKey(request.getKey(), request.getCreateRevision());
+        StageResponder.respondCancellable(
+                QueueWait.start(clientFactory.get(), new LockQueueKeys(request.getName()), own, Freshness.SERIALIZABLE)
+                        .map(header ->
+                                TurnResponse.newBuilder().setHeader(header).build()),
+                call);
+    }
+}

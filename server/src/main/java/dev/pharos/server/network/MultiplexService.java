@@ -1,0 +1,64 @@
+package dev.pharos.server.network;
+
+import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.proto.pharospb.AnswerBatch;
+import dev.pharos.wire.proto.pharospb.CallBatch;
+import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The service {@code pharospb.Calls}: a stream that carries unary calls. Each of them passes the same interceptors and
+ * tracers as a call that comes alone, so permissions, shares, audit and metrics can't differ. Thread-safe.
+ */
+public final class MultiplexService {
+    private final GrpcServerConfig services;
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final Set<MultiplexStream> streams = ConcurrentHashMap.newKeySet();
+    private volatile boolean isStopping;
+
+    /** @param services those whose calls the stream carries */
+    public MultiplexService(GrpcServerConfig services) {
+        this.services = services;
+        // A request is shorter than its batch, whose length the listener has checked.
+        services.services().stream()
+                .flatMap(service -> GrpcRequestValidator.of(service, services, Integer.MAX_VALUE).getMethods().stream())
+                .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+        methods.keySet().retainAll(Multiplexing.CARRIED);
+    }
+
+    /** Returns the services together with this one. */
+    public GrpcServerConfig allServices() {
+        List<ServerServiceDefinition> all = new ArrayList<>(services.services());
+        all.add(ServerServiceDefinition.builder(CallsGrpc.getServiceDescriptor())
+                .addMethod(CallsGrpc.getMultiplexMethod(), this::open)
+                .build());
+        return new GrpcServerConfig(
+                all, services.interceptors(), services.tracers(), services.responseLimits(), services.maxOperations());
+    }
+
+    private ServerCall.Listener<CallBatch> open(ServerCall<CallBatch, AnswerBatch> call, Metadata headers) {
+        MultiplexStream stream = new MultiplexStream(call, headers, methods, services.tracers(), streams::remove);
+        streams.add(stream);
+        call.sendHeaders(new Metadata());
+        call.request(1);
+        if (isStopping) {
+            stream.drain();
+        }
+        return stream;
+    }
+
+    /** Declines all further calls, and ends each stream when its open calls are answered. */
+    public void stop() {
+        isStopping = true;
+        streams.forEach(MultiplexStream::drain);
+    }
+}
