@@ -2,8 +2,10 @@ package dev.pharos.wire;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class WireArchitectureTest {
     /** Generated packages use each other as their schemas import each other, and no other package of the module. */
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.wire")
@@ -18,6 +20,7 @@ class WireArchitectureTest {
             .allow("proto.etcdserverpb", "proto.mvccpb", "proto.authpb", "proto.membershippb")
             .allow("proto.leasepb", "proto.etcdserverpb")
             .allow("proto.v3lockpb", "proto.etcdserverpb")
+            .allow("proto.pharospb", "proto.etcdserverpb")
             .allow("proto.v3electionpb", "proto.etcdserverpb", "proto.mvccpb")
             .allow(PackageMap.ENTRANCE)
             .allow("value")

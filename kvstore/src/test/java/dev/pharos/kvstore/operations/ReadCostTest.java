@@ -26,19 +26,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ReadCostTest {
     @Test
-    void compares_deleted_keys_and_old_values_keep_a_transaction_off_the_event_loop(@TempDir Path folder) {
+    void many_live_keys_and_old_values_keep_a_transaction_off_the_event_loop(@TempDir Path folder) {
         try (Backend backend = Backend.open(folder, BackendOptions.defaults());
                 MvccStore store = MvccStore.open(backend, StoreOptions.defaults(), LeaseAttachmentListener.IGNORED)) {
             putAndDelete(store, 6000);
             ReadView view = store.view();
+            RequestOp live = op(range("b", "c"));
             RequestOp deleted = op(range("a", "b"));
-            Compare overDeleted =
-                    absent("a").toBuilder().setRangeEnd(bytes("b")).build();
+            Compare overLive = absent("b").toBuilder().setRangeEnd(bytes("c")).build();
             RangeRequest old = range("a1").toBuilder().setRevision(2).build();
 
-            assertThat(ReadCost.isQuick(when(absent("a"), txn(deleted)), view)).isTrue();
-            assertThat(ReadCost.isQuick(txn(deleted, op(txn(deleted))), view)).isFalse();
-            assertThat(ReadCost.isQuick(when(overDeleted, txn(deleted)), view)).isFalse();
+            assertThat(ReadCost.isQuick(when(absent("a"), txn(live, deleted, deleted)), view))
+                    .isTrue();
+            assertThat(ReadCost.isQuick(txn(live, op(txn(live))), view)).isFalse();
+            assertThat(ReadCost.isQuick(when(overLive, txn(live)), view)).isFalse();
             assertThat(ReadCost.isQuick(txn(op(old)), view)).isFalse();
         }
     }
@@ -47,10 +48,11 @@ final class ReadCostTest {
         WriteTxn puts = store.begin();
         for (int i = 0; i < keys; i++) {
             puts.put(Bytes.fromUtf8("a" + i), Bytes.fromUtf8("v"), 0);
+            puts.put(Bytes.fromUtf8("b" + i), Bytes.fromUtf8("v"), 0);
         }
         puts.end();
         WriteTxn delete = store.begin();
-        delete.delete(KeyRange.all());
+        delete.delete(KeyRange.prefix(Bytes.fromUtf8("a")));
         delete.end();
         store.publish();
     }

@@ -23,9 +23,13 @@ final class LockContentionTest {
     private static final int OTHERS = 199;
 
     @Test
-    void each_release_wakes_one_contender_and_costs_one_request(@TempDir Path folder) throws Exception {
+    void with_etcds_calls_each_release_wakes_one_contender_and_costs_one_request(@TempDir Path folder)
+            throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder);
-                Client client = Client.connect(cluster.endpoint());
+                Client client = Client.builder()
+                        .endpoints(List.of(cluster.endpoint()))
+                        .multiplexing(false)
+                        .build();
                 Session session = Session.open(client, Duration.ofSeconds(60))) {
             PrefixKeys keys = new PrefixKeys(client, "crowd/");
             DistributedLock lock = DistributedLock.of(session, "crowd");

@@ -83,6 +83,8 @@ class WireContractTest {
             assertThat(CompiledSchema.FILES.stream().map(FileDescriptor::getName))
                     .containsExactlyInAnyOrderElementsOf(files.filter(Files::isRegularFile)
                             .map(file -> schemas.relativize(file).toString().replace('\\', '/'))
+                            // The tables are etcd's contract.
+                            .filter(name -> !name.startsWith("pharospb/"))
                             .toList());
         }
     }
