@@ -82,9 +82,9 @@
     <test.jvm>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
-    <!-- The number of JVMs that run the test classes of a module. Most tests wait for processes, elections and expiring
-         leases, so several can run at once. -->
-    <test.forks>3</test.forks>
+    <!-- The number of JVMs that run the test classes of a module. Each one spends seconds on loading classes.
+         The long and nightly tests get a third one, because they mostly wait for processes and expiring leases. -->
+    <test.forks>2</test.forks>
     <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
     <tests.left.out>
       Not run: the long tests (mvn -Pfull verify), the static checks (mvn -Pchecks compile), and .ci/nightly.
@@ -530,6 +530,7 @@
         <chosen.tests>(long | every-server) &amp; !nightly &amp; !campaign</chosen.tests>
         <tests.left.out>Not run: the ordinary tests (mvn verify), the static checks, and .ci/nightly.</tests.left.out>
         <test.servers>remaining</test.servers>
+        <test.forks>3</test.forks>
       </properties>
     </profile>
 
@@ -544,6 +545,7 @@
         <chosen.tests>nightly &amp; !campaign</chosen.tests>
         <tests.left.out>Not run: the ordinary tests (mvn verify), and the long ones (mvn -Pfull verify).</tests.left.out>
         <test.servers>all</test.servers>
+        <test.forks>3</test.forks>
         <test.jvm />
       </properties>
     </profile>

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Watches through the agent. The numbers in the names are the reports of such failures in etcd's own proxy. */
 @Timeout(240)
+@Tag("long")
 final class ProxyWatchTest {
     private LocalCluster cluster;
     private FaultInjectingProxy network;
@@ -63,7 +64,6 @@ final class ProxyWatchTest {
     }
 
     @Test
-    @Tag("long")
     void a_thousand_watchers_cost_the_cluster_one_and_none_when_they_leave_etcd_9839() {
         List<WatchStream> streams =
                 Stream.generate(() -> local.watch(prefix("a"))).limit(1000).toList();
@@ -168,7 +168,6 @@ final class ProxyWatchTest {
     }
 
     @Test
-    @Tag("long")
     void a_watch_that_requires_a_leader_fails_while_the_cluster_is_away_and_others_wait() throws InterruptedException {
         WatchStream strict = local.with("hasleader", "true").watch(prefix("a"));
         WatchStream patient = local.watch(prefix("a"));
@@ -217,7 +216,6 @@ final class ProxyWatchTest {
     }
 
     @Test
-    @Tag("long")
     void a_million_events_arrive_once_and_in_order_while_connections_break_etcd_9988() throws Exception {
         int watchers = 10;
         int revisions = 1000;
