@@ -48,6 +48,7 @@ final class Candidate extends RaftRole {
         } else {
             state.vote.advanceTo(state.vote.term() + 1);
             state.vote.voteFor(state.self);
+            state.clock.hurryLess();
         }
         state.clock.restart();
         candidate.askForVotes();

@@ -60,6 +60,11 @@ final class ElectionTimer {
         retryTicks = TICKS_PER_TURN + turn;
     }
 
+    /** Called for each real vote of this member. Those wait for disks, and a repetition would discard them. */
+    void hurryLess() {
+        retryTicks = Math.min(2 * retryTicks, 2 * electionTicks);
+    }
+
     /** Restarts with the same timeout, because a leader was heard from. */
     void heardLeader() {
         elapsed = 0;

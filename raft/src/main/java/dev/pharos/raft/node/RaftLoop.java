@@ -52,7 +52,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private final int electionTicks;
     private long nowTick;
 
-    /** The term of a leader that is reported as gone, until an entry of a later term is applied; otherwise 0. */
+    /** The term of a leader that is reported as gone, until it is back or a later term has begun; otherwise 0. */
     private long goneTerm;
 
     private volatile RaftStatus status;
@@ -104,6 +104,9 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         processReady(core.ready());
         log.keepFrom(core.neededFrom());
         status = core.status();
+        if (status.term() == goneTerm && status.leader() != 0) {
+            goneTerm = 0;
+        }
     }
 
     private void processReady(Ready ready) {
