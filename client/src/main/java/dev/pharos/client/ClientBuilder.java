@@ -167,8 +167,9 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets whether short calls share one long-lived stream to a Pharos server, which is faster; by default they do. Turn
-     * it off behind a gRPC proxy that limits the duration of streams. With etcd, the setting has no effect.
+     * Sets whether short calls share one long-lived stream to a Pharos server, and whether that server waits for locks.
+     * Both are faster, and on by default. Turn them off behind a gRPC proxy that limits the duration of streams. With
+     * etcd, the setting has no effect.
      */
     public ClientBuilder multiplexing(boolean isEnabled) {
         isMultiplexing = isEnabled;

@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,8 +96,10 @@ final class MultiplexingTest {
                             .value()
                             .toUtf8())
                     .isEqualTo(value);
-            assertThatThrownBy(() -> limited.kv().commit(read)).hasMessageContaining("100000");
-            assertThat(hasStream(limited)).isTrue();
+            assertThatThrownBy(() -> limited.kv().commit(read))
+                    .isInstanceOf(CallOutcomeUnknownException.class)
+                    .hasMessageContaining("100000");
+            assertThat(limited.kv().get("none").isEmpty() && hasStream(limited)).isTrue();
         }
     }
 
@@ -126,6 +130,31 @@ final class MultiplexingTest {
                 client.kv().get("none");
             }
             assertThat(hasStream(client)).isFalse();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void writes_that_race_with_a_stop_are_applied_once_and_have_a_known_outcome() throws Exception {
+        try (Client client = Client.builder()
+                .endpoints(List.of(cluster.endpoint()))
+                .callTimeout(Duration.ofMinutes(1))
+                .build()) {
+            AtomicBoolean isRestarted = new AtomicBoolean();
+            CompletableFuture<Long> writes = CompletableFuture.supplyAsync(() -> {
+                long count = 0;
+                for (; !isRestarted.get(); count++) {
+                    client.kv().put("counted", "");
+                }
+                return count;
+            });
+            Await.until(() -> client.kv().get("counted").isPresent() && hasStream(client));
+            cluster.member(0).stop();
+            cluster.member(0).start();
+            isRestarted.set(true);
+
+            assertThat(writes.join())
+                    .isEqualTo(client.kv().get("counted").orElseThrow().version());
         }
     }
 }

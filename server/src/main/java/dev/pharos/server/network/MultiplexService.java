@@ -1,6 +1,8 @@
 package dev.pharos.server.network;
 
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
@@ -8,18 +10,28 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /**
  * The service {@code pharospb.Calls}: a stream that carries unary calls. Each of them passes the same interceptors and
  * tracers as a call that comes alone, so permissions, shares, audit and metrics can't differ. Thread-safe.
  */
 public final class MultiplexService {
+    /** Each stream has turns of its own on the event loop. A client needs further ones only when its token changes. */
+    private static final int MAX_STREAMS_PER_CONNECTION = 8;
+
+    private static final AttributeKey<Semaphore> PLACES = AttributeKey.valueOf(MultiplexService.class, "places");
+
+    private final FairBudget memory = new FairBudget(Runtime.getRuntime().maxMemory() / 16);
     private final GrpcServerConfig services;
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final Set<MultiplexStream> streams = ConcurrentHashMap.newKeySet();
@@ -46,7 +58,20 @@ public final class MultiplexService {
     }
 
     private ServerCall.Listener<CallBatch> open(ServerCall<CallBatch, AnswerBatch> call, Metadata headers) {
-        MultiplexStream stream = new MultiplexStream(call, headers, methods, services.tracers(), streams::remove);
+        Http2Call http2 = Objects.requireNonNull(Http2Call.current());
+        Attribute<Semaphore> ofConnection = http2.ctx().channel().attr(PLACES);
+        ofConnection.setIfAbsent(new Semaphore(MAX_STREAMS_PER_CONNECTION));
+        Semaphore places = ofConnection.get();
+        if (!places.tryAcquire()) {
+            call.close(EtcdError.TOO_MANY_REQUESTS.toStatus(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        MultiplexStream stream =
+                new MultiplexStream(call, headers, methods, services.tracers(), http2, memory, ended -> {
+                    if (streams.remove(ended)) {
+                        places.release();
+                    }
+                });
         streams.add(stream);
         call.sendHeaders(new Metadata());
         call.request(1);

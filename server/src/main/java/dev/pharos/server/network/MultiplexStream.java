@@ -1,9 +1,12 @@
 package dev.pharos.server.network;
 
+import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.proto.pharospb.Answer;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.Call;
@@ -26,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One stream of the {@link MultiplexService}.
  *
- * <p>A call stays open, and so is charged to its tenant, until its answer is handed to the stream, which only happens
- * while the client reads. No batch is read while answers wait. Long responses go out in parts, in turns with others.
+ * <p>Calls that wait to be started, and answers that wait for the client to read, are charged to the tenant. While it has
+ * no room for more, new calls are declined. Calls are started for a turn at a time, as other connections are read. Long
+ * responses go out in parts, in turns with others.
  *
  * <p>Owned by the event loop of the connection. Services answer on any thread.
  */
@@ -42,20 +48,28 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** The objects of a call that waits, without its request and response. */
+    private static final int CALL_BYTES = 640;
+
     private final ServerCall<CallBatch, AnswerBatch> stream;
     private final Metadata headers;
     private final Metadata headersWithLeader = new Metadata();
     private final Map<String, ServerMethodDefinition<?, ?>> methods;
     private final List<ServerStreamTracer.Factory> tracerFactories;
     private final Consumer<MultiplexStream> onEnd;
-    private final Http2Call http2 = Objects.requireNonNull(Http2Call.current());
+    private final Http2Call http2;
+    private final Account memory;
 
     private final Map<Long, CarriedCall<?, ?>> open = new HashMap<>();
+    private final Queue<Call> unstarted = new ArrayDeque<>();
     private final Queue<Long> declined = new ArrayDeque<>();
     private final Queue<CarriedCall<?, ?>> answered = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isSendScheduled = new AtomicBoolean();
     private volatile boolean isDraining;
+    private long batchBytes;
+    private long busyNanos;
     private boolean needsBatch;
+    private boolean isHalfClosed;
     private boolean isEnded;
 
     MultiplexStream(
@@ -63,7 +77,11 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
             Metadata headers,
             Map<String, ServerMethodDefinition<?, ?>> methods,
             List<ServerStreamTracer.Factory> tracerFactories,
+            Http2Call http2,
+            FairBudget budget,
             Consumer<MultiplexStream> onEnd) {
+        this.http2 = http2;
+        this.memory = http2.open(budget);
         this.stream = stream;
         this.headers = headers;
         this.methods = methods;
@@ -75,15 +93,31 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
     @Override
     public void onMessage(CallBatch batch) {
-        if (batch.getCallsCount() > Multiplexing.MAX_BATCH_CALLS) {
-            close(Status.INVALID_ARGUMENT.withDescription(
-                    "a batch has more than " + Multiplexing.MAX_BATCH_CALLS + " calls"));
+        if (batch.getCallsCount() > Multiplexing.MAX_BATCH_CALLS
+                || batch.getSerializedSize() > 2 * Multiplexing.BATCH_BYTES) {
+            close(Status.INVALID_ARGUMENT.withDescription("a batch has more than " + Multiplexing.MAX_BATCH_CALLS
+                    + " calls or " + 2 * Multiplexing.BATCH_BYTES + " bytes"));
+            return;
         }
-        for (Call call : batch.getCallsList()) {
-            if (!isEnded) {
-                accept(call);
+        batchBytes = batch.getSerializedSize() + (long) CALL_BYTES * batch.getCallsCount();
+        memory.charge(batchBytes);
+        unstarted.addAll(batch.getCallsList());
+        startCalls();
+    }
+
+    /** A scheduled task runs after the loop has looked at its other connections, unlike one that is executed. */
+    private void startCalls() {
+        long began = System.nanoTime() - busyNanos;
+        while (!isEnded && !unstarted.isEmpty()) {
+            if (busyNanos > FairReadHandler.TURN_NANOS && !memory.isOverdrawn()) {
+                busyNanos = 0;
+                Future<?> unused = http2.loop().schedule(this::startCalls, 1, TimeUnit.NANOSECONDS);
+                return;
             }
+            accept(unstarted.remove());
+            busyNanos = System.nanoTime() - began;
         }
+        memory.release(batchBytes);
         needsBatch = true;
         sendSoon();
     }
@@ -97,7 +131,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
             }
         } else if (earlier != null) {
             close(Status.INVALID_ARGUMENT.withDescription("two open calls have the ID " + call.getId()));
-        } else if (method == null || isDraining || call.getRequest().size() > Multiplexing.BATCH_BYTES) {
+        } else if (method == null || isDraining || memory.isOverdrawn()) {
             declined.add(call.getId());
         } else {
             start(call, method);
@@ -114,7 +148,8 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
     @Override
     public void onHalfClose() {
-        drain();
+        isHalfClosed = true;
+        sendSoon();
     }
 
     /** Any thread. */
@@ -147,6 +182,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         isEnded = true;
         onEnd.accept(this);
         List.copyOf(open.values()).forEach(CarriedCall::cancel);
+        memory.close();
     }
 
     /** Any thread. Answers that are ready by the time the loop gets to it share a batch. */
@@ -161,10 +197,16 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         if (isEnded || (hasAnswers() && !stream.isReady())) {
             return;
         }
-        if (hasAnswers()) {
-            stream.sendMessage(nextBatch());
+        try {
+            if (hasAnswers()) {
+                stream.sendMessage(nextBatch());
+            }
+        } catch (RuntimeException bug) {
+            // Answers may be lost, so the stream must never end with OK.
+            close(Status.INTERNAL.withDescription("an answer can't be sent: " + bug));
+            throw bug;
         }
-        if (isDraining && open.isEmpty() && declined.isEmpty()) {
+        if ((isDraining || isHalfClosed) && unstarted.isEmpty() && open.isEmpty() && declined.isEmpty()) {
             close(Status.OK);
         } else if (hasAnswers()) {
             sendSoon();
@@ -203,9 +245,13 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         private final MethodDescriptor<Q, A> method;
         private final List<ServerStreamTracer> tracers = new ArrayList<>(1);
         private Listener<Q> service = new Listener<>() {};
-        private @Nullable InputStream response;
+        private final Answer.Builder answer = Answer.newBuilder();
+
+        /** The rest of a long response. */
+        private @Nullable InputStream unsent;
+
         private @Nullable Status status;
-        private String explanation = "";
+        private long chargedBytes;
         private volatile boolean isCancelled;
 
         CarriedCall(long id, MethodDescriptor<Q, A> method, Metadata callHeaders) {
@@ -235,53 +281,39 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
         /** Returns the next part of the answer, and ends the call with the last one. */
         Answer nextAnswer() {
-            Answer answer;
+            Answer part;
             Status outcome;
             synchronized (this) {
                 outcome = Objects.requireNonNull(status);
-                answer = response == null || !outcome.isOk() ? failure(outcome) : nextPart(response);
+                if (unsent != null) {
+                    readPart(unsent);
+                }
+                part = answer.setId(id).build();
             }
-            if (answer.getMore()) {
+            for (ServerStreamTracer tracer : tracers) {
+                tracer.outboundUncompressedSize(part.getResponse().size());
+                if (outcome.isOk() && !part.getMore()) {
+                    tracer.outboundMessage(0);
+                }
+            }
+            if (part.getMore()) {
                 answered.add(this);
             } else {
                 finish(outcome);
                 service.onComplete();
             }
-            return answer;
+            return part;
         }
 
-        private Answer failure(Status outcome) {
-            return Answer.newBuilder()
-                    .setId(id)
-                    .setCode(outcome.getCode().value())
-                    .setMessage(Objects.requireNonNullElse(outcome.getDescription(), ""))
-                    .setExplanation(explanation)
-                    .build();
-        }
-
-        private Answer nextPart(InputStream rest) {
-            Answer.Builder answer = Answer.newBuilder().setId(id);
+        private void readPart(InputStream response) {
+            int bytes = ResponseFlowControl.length(response);
+            byte[] part = new byte[Math.min(bytes, Multiplexing.BATCH_BYTES)];
             try {
-                int bytes = rest.available();
-                // A long range comes from the disk while it is sent, which needs a worker and a timeout.
-                if (bytes > Multiplexing.BATCH_BYTES
-                        && method.getFullMethodName().equals(Multiplexing.RANGE)) {
-                    return answer.setDeclined(true).build();
-                }
-                byte[] part = new byte[Math.min(bytes, Multiplexing.BATCH_BYTES)];
-                int read = rest.readNBytes(part, 0, part.length);
-                answer.setResponse(UnsafeByteOperations.unsafeWrap(part, 0, read))
-                        .setMore(read < bytes);
-                for (ServerStreamTracer tracer : tracers) {
-                    tracer.outboundUncompressedSize(read);
-                    if (!answer.getMore()) {
-                        tracer.outboundMessage(0);
-                    }
-                }
-                return answer.build();
-            } catch (IOException | RuntimeException unreadable) {
-                return failure(Status.INTERNAL.withDescription("the response can't be read: " + unreadable));
+                ByteStreams.readFully(response, part);
+            } catch (IOException unreadable) {
+                throw new UncheckedIOException(unreadable);
             }
+            answer.setResponse(UnsafeByteOperations.unsafeWrap(part)).setMore(part.length < bytes);
         }
 
         void cancel() {
@@ -292,39 +324,71 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
 
         private void finish(Status outcome) {
             open.remove(id);
-            discardResponse();
+            synchronized (this) {
+                discardUnsent();
+                memory.release(chargedBytes);
+                chargedBytes = 0;
+            }
             tracers.forEach(tracer -> tracer.streamClosed(outcome));
         }
 
-        /** A response may hold a snapshot of the store. */
-        private synchronized void discardResponse() {
-            InputStream unsent = response;
-            response = null;
+        private void discardUnsent() {
+            InputStream response = unsent;
+            unsent = null;
             try {
-                if (unsent != null) {
-                    unsent.close();
+                if (response != null) {
+                    response.close();
                 }
             } catch (IOException broken) {
                 throw new UncheckedIOException(broken);
             }
         }
 
+        /**
+         * A range may be read from a snapshot of the store while it is sent, so that happens here, on the service's thread,
+         * or not at all. Other responses are in the heap, and their services have reserved the memory.
+         */
         @Override
         public synchronized void sendMessage(A message) {
-            response = method.streamResponse(message);
-            if (isCancelled) {
-                discardResponse();
+            InputStream response = method.streamResponse(message);
+            int bytes = ResponseFlowControl.length(response);
+            boolean isShort = bytes <= Multiplexing.BATCH_BYTES;
+            boolean isRange = method.getFullMethodName().equals(Multiplexing.RANGE);
+            unsent = response;
+            if (!isCancelled && !isShort && !isRange) {
+                return;
+            }
+            try {
+                if (isCancelled || (isRange && (!isShort || memory.isOverdrawn()))) {
+                    answer.setDeclined(true);
+                } else {
+                    readPart(response);
+                }
+            } finally {
+                discardUnsent();
             }
         }
 
         @Override
         public synchronized void close(Status outcome, Metadata trailers) {
-            if (status == null && !isCancelled) {
-                status = outcome;
-                explanation = ErrorExplanation.find(outcome, trailers);
-                answered.add(this);
-                sendSoon();
+            if (status != null || isCancelled) {
+                return;
             }
+            status = outcome;
+            if (!outcome.isOk()) {
+                discardUnsent();
+                answer.clear()
+                        .setCode(outcome.getCode().value())
+                        .setMessage(Objects.requireNonNullElse(outcome.getDescription(), ""))
+                        .setExplanation(ErrorExplanation.find(outcome, trailers));
+            }
+            chargedBytes = CALL_BYTES
+                    + answer.getResponse().size()
+                    + answer.getMessage().length()
+                    + answer.getExplanation().length();
+            memory.charge(chargedBytes);
+            answered.add(this);
+            sendSoon();
         }
 
         @Override

@@ -69,7 +69,7 @@ final class ResponseFlowControl {
         });
     }
 
-    private static int length(InputStream response) {
+    static int length(InputStream response) {
         try {
             return response instanceof KnownLength ? response.available() : 0;
         } catch (IOException broken) {

@@ -111,8 +111,8 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LeaseRequestHandler(leases),
                 new HashKvRequestHandler(clusterId, maintenance),
                 new DowngradeRequestHandler(clusterId, downgrades));
-        Supplier<LocalKvClient> localClient =
-                () -> new InProcessKvClient(kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount());
+        Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
+                kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
                 new WatchService(hub, () -> responseOrigin(member)).definition(),

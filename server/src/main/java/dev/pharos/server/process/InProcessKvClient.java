@@ -20,6 +20,7 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
@@ -32,6 +33,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -45,9 +47,17 @@ final class InProcessKvClient implements LocalKvClient {
     private final WatchHub hub;
     private final Caller caller;
     private final Account memory;
+    private final Executor worker;
 
     /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
-    InProcessKvClient(KvOperations kv, LeaseOperations leases, WatchHub hub, Caller credentials, Account memory) {
+    InProcessKvClient(
+            KvOperations kv,
+            LeaseOperations leases,
+            WatchHub hub,
+            Caller credentials,
+            Account memory,
+            FairExecutor workers) {
+        this.worker = workers.of(memory.tenant());
         this.memory = memory;
         this.caller = fixUser(credentials, kv.member().auth());
         this.kv = kv.onBehalfOf(caller, memory.tenant());
@@ -105,6 +115,11 @@ final class InProcessKvClient implements LocalKvClient {
         } catch (RuntimeException failure) {
             return java.util.concurrent.CompletableFuture.failedFuture(failure);
         }
+    }
+
+    @Override
+    public Executor worker() {
+        return worker;
     }
 
     @Override

@@ -8,6 +8,8 @@ import com.google.protobuf.Message;
 import dev.pharos.server.RecordingStreamObserver;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.pharospb.Answer;
@@ -22,11 +24,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,7 +141,9 @@ class MultiplexTest {
                 carried(3, "AwaitTurn", put("q/x")));
 
         client.call("DeleteRange", "key: 'q/y'");
-        assertThat(next()).extracting(Answer::getId, Answer::getCode).containsExactly(2L, Status.Code.UNKNOWN.value());
+        assertThat(next())
+                .extracting(Answer::getId, Answer::getCode)
+                .containsExactly(2L, Status.Code.NOT_FOUND.value());
         client.call("DeleteRange", "key: 'q/holder'");
         assertThat(next()).extracting(Answer::getId, Answer::getCode).containsExactly(1L, 0);
         long released = ((DeleteRangeResponse) client.call("DeleteRange", "key: 'q/z'"))
@@ -187,5 +193,41 @@ class MultiplexTest {
 
         assertThat(next().getMessage()).contains("server stopped");
         assertThat(batches.end()).startsWith("OK");
+    }
+
+    @Test
+    void a_connection_has_only_a_few_streams() throws Exception {
+        for (int more = 0; more < 7; more++) {
+            client.open("Multiplex", new RecordingStreamObserver<>());
+        }
+        assertThat(client.outcome("Multiplex", "calls {id: 1 method: 'none'}")).isEqualTo("too many requests");
+
+        stream.onCompleted();
+        batches.end();
+        Await.until(() ->
+                client.outcome("Multiplex", "calls {id: 1 method: 'none'}").equals("OK"));
+    }
+
+    @Test
+    @Tag("long")
+    void a_wait_ends_on_a_member_that_has_lost_its_leader() throws Exception {
+        try (LocalCluster three = LocalCluster.start(
+                        folder.resolve("three"), 3, "--heartbeat-interval=50", "--election-timeout=500");
+                Connection toLeader = Connection.to(three.leader().endpoint())) {
+            client = UserClient.anonymous(toLeader);
+            stream = client.open("Multiplex", batches);
+            put("q/holder");
+            send(
+                    carried(1, "AwaitTurn", put("q/waiter")).toBuilder()
+                            .setRequireLeader(true)
+                            .build(),
+                    carried(2, "Put", "key: 'a'"));
+            assertThat(next().getId()).isEqualTo(2);
+            for (LocalServer follower : three.followers()) {
+                follower.stop();
+            }
+
+            assertThat(next().getMessage()).isEqualTo("etcdserver: no leader");
+        }
     }
 }

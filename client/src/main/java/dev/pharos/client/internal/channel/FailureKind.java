@@ -14,6 +14,9 @@ enum FailureKind {
     /** The request may or may not have been applied. */
     UNKNOWN_OUTCOME;
 
+    /** How gRPC's client begins its own error for a response that it doesn't accept. */
+    static final String RESPONSE_TOO_LARGE = "gRPC message exceeds maximum size";
+
     private static final String STREAM_RESET = "RST_STREAM";
 
     /**
@@ -31,6 +34,9 @@ enum FailureKind {
         // A proxy may also say that it hasn't sent the request.
         if ((!mayHaveArrived && failure.getCode() == Status.Code.UNAVAILABLE) || RetryPolicy.ONCE.retries(failure)) {
             return RETRYABLE;
+        }
+        if (String.valueOf(failure.getDescription()).startsWith(RESPONSE_TOO_LARGE)) {
+            return UNKNOWN_OUTCOME;
         }
         Optional<EtcdError> error = EtcdError.withMessage(failure.getDescription());
         return error.isPresent() ? of(error.get(), failure.getCode()) : of(failure.getCode());

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     private static final long IDLE_SECONDS = 30;
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long UNSUPPORTED_REOPEN_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long REFUSED_REOPEN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_ANSWER_BATCH_BYTES = 1 << 20;
 
     /** Gets the outcome of a call, unless that is cancelled. */
@@ -75,7 +75,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
     void start() {
         loop.execute(() -> {
             stream.start(this, ClusterChannel.headers(token, LeaderRequirement.NOT_REQUIRED));
-            stream.request(Integer.MAX_VALUE);
+            stream.request(1);
             retireIfIdleSince(0);
         });
     }
@@ -167,7 +167,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         int bytes = 0;
         while (!unsent.isEmpty()
                 && stream.isReady()
-                && bytes < Multiplexing.BATCH_BYTES
+                && (bytes == 0 || bytes + unsent.element().getSerializedSize() <= Multiplexing.BATCH_BYTES)
                 && batch.getCallsCount() < Multiplexing.MAX_BATCH_CALLS) {
             Call call = unsent.remove();
             CarriedCall carried = open.get(call.getId());
@@ -175,7 +175,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
                 carried.isSent = true;
             }
             batch.addCalls(call);
-            bytes += call.getRequest().size();
+            bytes += call.getSerializedSize();
         }
         return batch.build();
     }
@@ -187,6 +187,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
 
     @Override
     public void onMessage(AnswerBatch batch) {
+        stream.request(1);
         for (Answer answer : batch.getAnswersList()) {
             CarriedCall call;
             synchronized (this) {
@@ -206,8 +207,8 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
         List<CarriedCall> unanswered;
         synchronized (this) {
             isRetired = true;
-            if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                replaceableAt = System.nanoTime() + UNSUPPORTED_REOPEN_NANOS;
+            if (!isAccepted && status.getCode() != Status.Code.UNAVAILABLE) {
+                replaceableAt = System.nanoTime() + REFUSED_REOPEN_NANOS;
             }
             unanswered = List.copyOf(open.values());
             open.clear();
@@ -273,7 +274,7 @@ final class Multiplexer extends ClientCall.Listener<AnswerBatch> {
                 receiver.onFailure(status, answer.getExplanation());
             } else if (answer.getResponse().size() > maxResponseBytes - response.size()) {
                 cancel();
-                String text = "gRPC message exceeds maximum size " + maxResponseBytes;
+                String text = FailureKind.RESPONSE_TOO_LARGE + " " + maxResponseBytes;
                 receiver.onFailure(Status.RESOURCE_EXHAUSTED.withDescription(text), "");
             } else {
                 response = response.concat(answer.getResponse());

@@ -67,6 +67,9 @@ public final class ContenderQueue {
      * @param keyPrefixes a contender writes one key with each of these prefixes, all at one revision
      */
     public static ContenderQueue ofPrefixes(Session session, String waitPrefix, String... keyPrefixes) {
+        if (!waitPrefix.endsWith("/")) {
+            throw new IllegalArgumentException("the prefix of a queue must end with a slash: " + waitPrefix);
+        }
         return new ContenderQueue(session, waitPrefix, List.of(keyPrefixes));
     }
 

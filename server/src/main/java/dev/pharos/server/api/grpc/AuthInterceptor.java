@@ -14,7 +14,6 @@ import dev.pharos.wire.internal.budget.ChargedCall.Transport;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FieldCount;
 import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.proto.pharospb.CallBatch;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -61,6 +60,9 @@ public final class AuthInterceptor implements ServerInterceptor {
     private final AccessRules rules;
     private final ChargedCall.Budgets budgets;
 
+    /** For the streams that carry unary calls, which must go on while a tenant doesn't read its watches. */
+    private final ChargedCall.Budgets carrierBudgets;
+
     /**
      * What calls may use.
      *
@@ -89,6 +91,8 @@ public final class AuthInterceptor implements ServerInterceptor {
                 response -> response instanceof EncodedMessage encoded
                         ? encoded.sizeBytes()
                         : ((Message) response).getSerializedSize());
+        this.carrierBudgets = new ChargedCall.Budgets(
+                limits.callMemory(), new FairBudget(PlatformDependent.maxDirectMemory() / 8), budgets.responseBytes());
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(rules::of));
     }
 
@@ -97,8 +101,8 @@ public final class AuthInterceptor implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         MethodDescriptor<Q, A> method = call.getMethodDescriptor();
         ClientCredentials credentials = authenticator.credentialsOf(call.getAttributes(), headers);
-        // The calls that a stream carries have their own records, and are charged for their own requests.
-        boolean isCarrier = method.getFullMethodName().equals(Multiplexing.METHOD);
+        // The calls that a stream carries have their own records.
+        boolean isCarrier = isCarrier(method);
         CallAudit audit = auditLog == null || isCarrier
                 ? null
                 : new CallAudit(auditLog, method.getFullMethodName(), credentials, member.auth());
@@ -107,7 +111,10 @@ public final class AuthInterceptor implements ServerInterceptor {
                 Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);
         Tenant tenant = credentials.tenant(member.auth());
         ChargedCall<Q, A> charged = new ChargedCall<>(
-                call, tenant, budgets, http2 == null ? new Transport(call, loop, null) : http2.transport());
+                call,
+                tenant,
+                isCarrier ? carrierBudgets : budgets,
+                http2 == null ? new Transport(call, loop, null) : http2.transport());
         AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit);
         if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
             authorized.refuse(authorized.overdrawn());
@@ -127,6 +134,10 @@ public final class AuthInterceptor implements ServerInterceptor {
         } finally {
             context.detach(previous);
         }
+    }
+
+    private static boolean isCarrier(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName().equals(Multiplexing.METHOD);
     }
 
     /**
@@ -181,7 +192,9 @@ public final class AuthInterceptor implements ServerInterceptor {
                     return;
                 }
                 identifyAgain();
-                if (!(request instanceof CallBatch)
+                // Refusing a batch would end the calls of earlier ones, so the stream charges for it, and declines its
+                // calls.
+                if (!isCarrier(call.getMethodDescriptor())
                         && !call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
                     call.refuse(call.overdrawn());
                     return;

@@ -1,6 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -12,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks the open streams whose clients require a leader, and ends them when it is lost. Watch streams are
- * excluded: the watch hub ends them itself, and they send too many messages for one more wrapper.
+ * Tracks the open streams and waits for a turn whose clients require a leader, and ends them when it is lost. Watch
+ * streams are excluded: the watch hub ends them itself, and they send too many messages for one more wrapper.
  */
 public final class LeaderRequiredInterceptor implements ServerInterceptor {
     private static final String WATCH = WatchGrpc.getWatchMethod().getFullMethodName();
@@ -23,14 +24,14 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return isStream(call.getMethodDescriptor()) && ClientMetadataInterceptor.wantsLeader(headers)
+        return lastsLong(call.getMethodDescriptor()) && ClientMetadataInterceptor.wantsLeader(headers)
                 ? track(new TerminableCall<>(call), headers, next)
                 : next.startCall(call, headers);
     }
 
-    private static boolean isStream(MethodDescriptor<?, ?> method) {
-        return !method.getType().serverSendsOneMessage()
-                && !method.getFullMethodName().equals(WATCH);
+    private static boolean lastsLong(MethodDescriptor<?, ?> method) {
+        String name = method.getFullMethodName();
+        return method.getType().serverSendsOneMessage() ? name.equals(Multiplexing.AWAIT_TURN) : !name.equals(WATCH);
     }
 
     private <Q, A> ServerCall.Listener<Q> track(

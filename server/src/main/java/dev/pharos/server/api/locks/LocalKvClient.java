@@ -11,6 +11,7 @@ import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * Client for this member's own operations, on behalf of one caller: requests are validated, authorized and answered as
@@ -26,6 +27,9 @@ public interface LocalKvClient {
     CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request);
 
     CompletionStage<LeaseGrantResponse> grantLease(long ttlSeconds);
+
+    /** Runs the caller's work that must not hold up the thread of the watches, in turns with that of other tenants. */
+    Executor worker();
 
     /** Watches a range from a revision on. The watcher may be called before this returns. */
     OpenWatch watch(KeyRange range, long startRevision, Watcher watcher);

@@ -94,7 +94,7 @@ final class QueueWait {
         @Override
         public void onEvents(List<Event> events) {
             if (events.stream().anyMatch(event -> event.getType() == Event.EventType.DELETE)) {
-                ifCurrent(() -> check(freshness));
+                ifCurrent(this::checkOnWorker);
             }
         }
 
@@ -102,8 +102,13 @@ final class QueueWait {
         public void onCanceled(long compactRevision, String reason) {
             ifCurrent(
                     compactRevision > 0
-                            ? () -> check(freshness)
+                            ? this::checkOnWorker
                             : () -> fail(Status.UNKNOWN.withDescription(reason).asRuntimeException()));
+        }
+
+        /** A check reads the whole queue, and one deletion may wake any number of waits. */
+        private void checkOnWorker() {
+            store.worker().execute(() -> ifCurrent(() -> check(freshness)));
         }
 
         private void ifCurrent(Runnable step) {

@@ -2,10 +2,12 @@ package dev.pharos.server.api.locks;
 
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnResponse;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 
@@ -32,6 +34,18 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                 QueueWait.start(clientFactory.get(), new LockQueueKeys(request.getName()), own, Freshness.SERIALIZABLE)
                         .map(header ->
                                 TurnResponse.newBuilder().setHeader(header).build()),
-                call);
+                call,
+                TurnService::toStatus);
+    }
+
+    /** etcd's lock service reports most errors as {@code UNKNOWN}, which clients take for a member in trouble. */
+    private static StatusRuntimeException toStatus(Throwable failure) {
+        StatusRuntimeException mapped = CoordinationErrorMapper.toGrpcException(failure);
+        return EtcdError.withMessage(mapped.getStatus().getDescription())
+                .map(error -> error == EtcdError.LOCK_SESSION_EXPIRED
+                        ? Status.NOT_FOUND.withDescription("the key has left the queue")
+                        : error.toStatus())
+                .map(Status::asRuntimeException)
+                .orElse(mapped);
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -188,5 +189,10 @@ final class ControlledKvClient implements LocalKvClient {
 
     static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
+    }
+
+    @Override
+    public Executor worker() {
+        return Runnable::run;
     }
 }
