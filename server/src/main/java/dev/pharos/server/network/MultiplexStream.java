@@ -114,7 +114,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
                 Future<?> unused = http2.loop().schedule(this::startCalls, 1, TimeUnit.NANOSECONDS);
                 return;
             }
-            accept(unstarted.remove());
+            closeOnBug(() -> accept(unstarted.remove()));
             busyNanos = System.nanoTime() - began;
         }
         memory.release(batchBytes);
@@ -181,6 +181,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
     private void end() {
         isEnded = true;
         onEnd.accept(this);
+        answered.clear();
         List.copyOf(open.values()).forEach(CarriedCall::cancel);
         memory.close();
     }
@@ -197,14 +198,8 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         if (isEnded || (hasAnswers() && !stream.isReady())) {
             return;
         }
-        try {
-            if (hasAnswers()) {
-                stream.sendMessage(nextBatch());
-            }
-        } catch (RuntimeException bug) {
-            // Answers may be lost, so the stream must never end with OK.
-            close(Status.INTERNAL.withDescription("an answer can't be sent: " + bug));
-            throw bug;
+        if (hasAnswers()) {
+            closeOnBug(() -> stream.sendMessage(nextBatch()));
         }
         if ((isDraining || isHalfClosed) && unstarted.isEmpty() && open.isEmpty() && declined.isEmpty()) {
             close(Status.OK);
@@ -215,6 +210,16 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         if (needsBatch && !isEnded && declined.isEmpty() && answered.size() < Multiplexing.MAX_BATCH_CALLS) {
             needsBatch = false;
             stream.request(1);
+        }
+    }
+
+    /** A call may have lost its answer then, so the stream must neither stay open nor end with OK. */
+    private void closeOnBug(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException bug) {
+            close(Status.INTERNAL.withDescription("a carried call has failed: " + bug));
+            throw bug;
         }
     }
 
@@ -319,6 +324,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         void cancel() {
             isCancelled = true;
             finish(Status.CANCELLED);
+            answered.remove(this);
             service.onCancel();
         }
 

@@ -230,4 +230,21 @@ class MultiplexTest {
             assertThat(next().getMessage()).isEqualTo("etcdserver: no leader");
         }
     }
+
+    @Test
+    @Tag("long")
+    void one_release_may_wake_more_waits_than_a_tenant_has_places_at_the_workers() throws Exception {
+        put("q/writer");
+        String turn = put("q/reader");
+        for (long first = 1; first < 3000; first += 100) {
+            send(LongStream.range(first, first + 100)
+                    .mapToObj(id -> carried(id, "AwaitTurn", turn))
+                    .toArray(Call[]::new));
+        }
+        send(carried(0, "DeleteRange", "key: 'q/writer'"));
+
+        for (int answer = 0; answer <= 3000; answer++) {
+            assertThat(next()).extracting(Answer::getCode, Answer::getDeclined).containsExactly(0, false);
+        }
+    }
 }

@@ -151,7 +151,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             onDeadline();
             return;
         }
-        if (kind == FailureKind.UNKNOWN_OUTCOME) {
+        if (kind == FailureKind.UNKNOWN_OUTCOME && status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
             channel.failOver(failed.target.connection(), status);
         }
         fail(CallFailedException.of(status, outcome(kind == FailureKind.UNKNOWN_OUTCOME), failed.explanation));

@@ -13,12 +13,16 @@ import io.grpc.SynchronizationContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Waits until a key is the oldest of its queue, and fails if the key is deleted. All steps run in one synchronization
  * context, so the fields need no lock.
  */
 final class QueueWait {
+    private static final long BUSY_MILLIS = 100;
+
     private final LocalKvClient store;
     private final LockQueueKeys queue;
     private final QueuedKey own;
@@ -108,7 +112,12 @@ final class QueueWait {
 
         /** A check reads the whole queue, and one deletion may wake any number of waits. */
         private void checkOnWorker() {
-            store.worker().execute(() -> ifCurrent(() -> check(freshness)));
+            try {
+                store.worker().execute(() -> ifCurrent(() -> check(freshness)));
+            } catch (RejectedExecutionException tenantIsBusy) {
+                CompletableFuture.delayedExecutor(BUSY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> ifCurrent(this::checkOnWorker));
+            }
         }
 
         private void ifCurrent(Runnable step) {
