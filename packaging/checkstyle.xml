@@ -44,7 +44,7 @@
       <property name="ignoreOverriddenMethods" value="true"/>
     </module>
     <module name="RecordComponentNumber">
-      <property name="max" value="8"/>
+      <property name="max" value="10"/>
     </module>
 
     <module name="MissingJavadocType">

@@ -65,9 +65,9 @@ final class Candidate extends RaftRole {
     }
 
     /**
-     * Two racers that granted each other's pre-votes would split the real votes. So the one with the shorter log, or else
-     * the greater id, gives up. The other asks it again, because it may have ignored the first request while it still
-     * believed in the leader.
+     * Two racers that granted each other's pre-votes would split the real votes. So the one with the shorter log, or
+     * else the greater id, gives up. The other asks it again, because it may have ignored the first request while it
+     * still believed in the leader.
      */
     @Override
     public RaftRole onVoteRequest(VoteRequest request) {

@@ -50,8 +50,8 @@ final class ElectionTimer {
     }
 
     /**
-     * Makes the timeout short for a while, because the leader is gone. That outlasts the election timeout, which members
-     * that don't know this still wait for.
+     * Makes the timeout short for a while, because the leader is gone. That outlasts the election timeout, which
+     * members that don't know this still wait for.
      *
      * @param turn makes the timeouts of the members differ
      */

@@ -204,9 +204,9 @@ public final class RaftCore {
     }
 
     /**
-     * Reports that the process of a member has probably ended. If it is the leader, this member forgets it, so that it may
-     * vote at once, and asks for pre-votes. Without pre-votes a single wrong report would depose the leader, and with
-     * reads by lease this member has promised to wait; in both cases, it only counts as unreachable.
+     * Reports that the process of a member has probably ended. If it is the leader, this member forgets it, so that it
+     * may vote at once, and asks for pre-votes. Without pre-votes a single wrong report would depose the leader, and
+     * with reads by lease this member has promised to wait; in both cases, it only counts as unreachable.
      */
     public void gone(long member) {
         if (state.options.timing().preVote() == PreVote.OFF

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One stream of the {@link MultiplexService}.
  *
- * <p>Calls that wait to be started, and answers that wait for the client to read, are charged to the tenant. While it has
- * no room for more, new calls are declined. Calls are started for a turn at a time, as other connections are read. Long
- * responses go out in parts, in turns with others.
+ * <p>Calls that wait to be started, and answers that wait for the client to read, are charged to the tenant. While it
+ * has no room for more, new calls are declined. Calls are started for a turn at a time, as other connections are read.
+ * Long responses go out in parts, in turns with others.
  *
  * <p>Owned by the event loop of the connection. Services answer on any thread.
  */
@@ -351,8 +351,8 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         }
 
         /**
-         * A range may be read from a snapshot of the store while it is sent, so that happens here, on the service's thread,
-         * or not at all. Other responses are in the heap, and their services have reserved the memory.
+         * A range may be read from a snapshot of the store while it is sent, so that happens here, on the service's
+         * thread, or not at all. Other responses are in the heap, and their services have reserved the memory.
          */
         @Override
         public synchronized void sendMessage(A message) {
@@ -388,7 +388,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
                         .setMessage(Objects.requireNonNullElse(outcome.getDescription(), ""))
                         .setExplanation(ErrorExplanation.find(outcome, trailers));
             }
-            chargedBytes = CALL_BYTES
+            chargedBytes = (long) CALL_BYTES
                     + answer.getResponse().size()
                     + answer.getMessage().length()
                     + answer.getExplanation().length();

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that carries the unary calls of one connection and one token, see {@code pharospb.Calls}. It takes calls only
- * after the server has accepted it. Until then, and with etcd for ever, they are made alone.
+ * A stream that carries the unary calls of one connection and one token, see {@code pharospb.Calls}. It takes calls
+ * only after the server has accepted it. Until then, and with etcd for ever, they are made alone.
  *
  * <p>Thread-safe. The gRPC call belongs to the event loop. Receivers are called there, without the lock.
  */
