@@ -28,8 +28,8 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
 /** The cluster goes away and comes back. */
-@Tag("long")
 @Timeout(240)
+@Tag("nightly")
 class OutageTest {
     private static final String NAME = "orders.service.pharos";
 

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dgolden.rewrite=true}, it records the files again.
  */
 @Timeout(300)
+@Tag("long")
 final class GoldenTest {
     private static final Path FOLDER = Path.of("src/test/resources/golden");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

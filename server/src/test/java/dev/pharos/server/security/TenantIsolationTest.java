@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Floods every method of the service descriptors, as a user and as a stranger: with the largest requests and with very
@@ -136,12 +135,11 @@ class TenantIsolationTest {
         return methods().keySet().stream().filter(name -> name.matches(System.getProperty("pharos.flood.only", ".*")));
     }
 
-    /** The methods that hold the most for a caller. */
-    @ParameterizedTest
+    /** The method that holds the most for a caller. */
+    @Test
     @Tag("long")
-    @ValueSource(strings = {"etcdserverpb.KV/Txn", "v3electionpb.Election/Campaign"})
-    void a_flood_of_a_costly_method_harms_only_its_sender(String name) throws IOException {
-        a_flood_of_one_method_harms_only_its_sender(name);
+    void a_flood_of_campaigns_harms_only_its_sender() throws IOException {
+        a_flood_of_one_method_harms_only_its_sender("v3electionpb.Election/Campaign");
     }
 
     @ParameterizedTest

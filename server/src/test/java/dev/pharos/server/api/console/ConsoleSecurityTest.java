@@ -19,12 +19,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who gets what from the console. The user ada may read and write what begins with {@code open/}. */
 @Timeout(120)
+@Tag("long")
 class ConsoleSecurityTest {
     private static final String CSRF = "X-Pharos-Csrf";
     private static final String PUT = "{\"key\":\"" + ConsoleClient.base64("open/new") + "\"}";

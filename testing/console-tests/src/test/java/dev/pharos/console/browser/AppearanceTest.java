@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Every page, empty and filled, in each form in which people use it. */
-@Tag("long")
+@Tag("nightly")
 class AppearanceTest {
     /** Each view, with a text that it has in the shop. */
     private static final Map<String, String> VIEWS = new TreeMap<>(Map.of(
