@@ -9,6 +9,7 @@ import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.ServerKind;
 import dev.pharos.testservers.TestServer;
@@ -92,7 +93,9 @@ final class ScanTest extends ClientTestBase {
                 .build()) {
             assertThat(keys(counted.kv().scan(ALL))).hasSize(KEYS);
         }
-        assertThat(calls.size() == 1).isEqualTo(server.kind() == ServerKind.PHAROS);
+        boolean hasRangeStream =
+                server.kind() == ServerKind.PHAROS || !EtcdProcess.version().matches("3\\.[0-6]\\b.*");
+        assertThat(calls.size() == 1).isEqualTo(hasRangeStream);
     }
 
     @Test
