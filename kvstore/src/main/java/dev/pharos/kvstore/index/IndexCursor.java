@@ -55,30 +55,24 @@ public final class IndexCursor {
 
     /** Moves to the next entry. Returns false at the end, and from then on. */
     public boolean next() {
-        read = false;
-        while (leaf != null) {
-            index++;
-            if (index < limit) {
-                standing = true;
-                return true;
-            }
-            leaveLeaf(0);
-        }
-        standing = false;
-        return false;
+        return advance(false);
     }
 
     /** Moves to the next live key. Its time doesn't grow with the number of deleted keys on the way. */
     public boolean nextLive() {
+        return advance(true);
+    }
+
+    private boolean advance(boolean skipsDeleted) {
         read = false;
         while (leaf != null) {
             while (++index < limit) {
-                if (leaf.isLive(index)) {
+                if (!skipsDeleted || leaf.isLive(index)) {
                     standing = true;
                     return true;
                 }
             }
-            leaveLeaf(1);
+            leaveLeaf(skipsDeleted);
         }
         standing = false;
         return false;
@@ -97,7 +91,7 @@ public final class IndexCursor {
                 index = limit - 1;
                 return leaf.keyBytes(first, limit);
             }
-            leaveLeaf(0);
+            leaveLeaf(false);
         }
         return 0;
     }
@@ -181,8 +175,8 @@ public final class IndexCursor {
         }
     }
 
-    /** Moves to the next leaf that has at least this many live keys, 0 or 1, or to the end. */
-    private void leaveLeaf(int minLive) {
+    /** Moves to the next leaf, or to the end; if asked to, past subtrees that have only deleted keys. */
+    private void leaveLeaf(boolean skipsDeleted) {
         boolean past = leaf != null && limit < leaf.count();
         leaf = null;
         while (!past && depth > 0) {
@@ -190,7 +184,7 @@ public final class IndexCursor {
             int child = ++positions[depth - 1];
             if (child >= parent.size()) {
                 depth--;
-            } else if (parent.liveBelow(child) >= minLive) {
+            } else if (!skipsDeleted || parent.liveBelow(child) > 0) {
                 if (parent.child(child) instanceof InnerNode inner) {
                     push(inner, -1);
                 } else {
