@@ -78,15 +78,19 @@ public final class PeerClient implements AutoCloseable {
 
     /** Like {@link #members}, for a new member that can't start without them. Its first TLS handshake takes seconds. */
     public CompletableFuture<RemoteCluster> membersToJoin(List<String> peerUrls) {
-        return tryInTurn(
-                peerUrls,
-                url -> send(request(url + "/members").timeout(JOIN_TIMEOUT).GET())
-                        .thenApply(PeerClient::toRemoteCluster));
+        return members(peerUrls, JOIN_TIMEOUT);
     }
 
     /** Fetches the members of a cluster from the first URL that responds. */
     public CompletableFuture<RemoteCluster> members(List<String> peerUrls) {
-        return tryInTurn(peerUrls, url -> get(url + "/members").thenApply(PeerClient::toRemoteCluster));
+        return members(peerUrls, timeout);
+    }
+
+    private CompletableFuture<RemoteCluster> members(List<String> peerUrls, Duration timeoutPerUrl) {
+        return tryInTurn(
+                peerUrls,
+                url -> send(request(url + "/members").timeout(timeoutPerUrl).GET())
+                        .thenApply(PeerClient::toRemoteCluster));
     }
 
     /** Fetches the server version of a member, {@code X.Y.Z}. */
