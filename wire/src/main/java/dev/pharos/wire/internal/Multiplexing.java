@@ -27,7 +27,7 @@ public final class Multiplexing {
 
     public static final int MAX_BATCH_CALLS = 128;
 
-    /** A batch ends when it has this size. No request and no part of a response is longer. */
+    /** Senders end a batch at about this size. It is also the longest part of a response. */
     public static final int BATCH_BYTES = 32 * 1024;
 
     private Multiplexing() {}
