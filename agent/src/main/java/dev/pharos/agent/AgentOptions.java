@@ -33,6 +33,12 @@ final class AgentOptions implements AgentCommand {
     Path dataDir = Path.of("default.agent");
 
     @Option(
+            names = "--copy-up-to",
+            paramLabel = "KEYS",
+            description = "of a larger registry, only the services that DNS is asked for are followed")
+    int maxCopiedKeys = 5000;
+
+    @Option(
             names = "--services-dir",
             paramLabel = "DIR",
             description = "files that define the services of this machine")

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsServer;
 import dev.pharos.agent.dns.DnsZone;
+import dev.pharos.agent.dns.FollowedServices;
 import dev.pharos.agent.dns.ServiceIndex;
 import dev.pharos.agent.dns.ServiceZone;
 import dev.pharos.agent.dns.SkyDnsPublisher;
@@ -19,8 +20,6 @@ import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
-import dev.pharos.discovery.catalog.SelfPreservationOptions;
-import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceAttributes;
@@ -41,14 +40,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
@@ -56,7 +52,6 @@ import org.xbill.DNS.Name;
 final class NodeAgent {
     private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
     private static final int DEREGISTERING_THREADS = 4;
-    private static final int CONFIRM_SECONDS = 5;
 
     private final AgentOptions options;
     private final DiscoveryKeys keys;
@@ -89,10 +84,13 @@ final class NodeAgent {
         lockDataDir();
         Optional<EtcdProxy> proxy = openEndpoint(urls);
         Client client = own(options.cluster.connect(urls));
-        ServiceCatalog catalog = openCatalog(client, options.datacenter);
-        ServiceIndex index = own(new ServiceIndex(catalog));
+        // The publisher of SkyDNS records needs all services.
+        ServiceIndex index = openIndex(
+                client,
+                options.datacenter,
+                options.skyDnsPublished != null ? Integer.MAX_VALUE : options.maxCopiedKeys);
         List<DnsZone> zones = new ArrayList<>(serviceZones(index));
-        zones.addAll(openSkyDns(client, catalog));
+        zones.addAll(openSkyDns(client, index));
         InetAddress ownAddress = dnsAddress
                 .map(InetSocketAddress::getAddress)
                 .filter(address -> !address.isAnyLocalAddress())
@@ -148,67 +146,44 @@ final class NodeAgent {
         }
     }
 
-    private ServiceCatalog openCatalog(Client client, String datacenter) {
-        ServiceCatalog catalog = ServiceCatalog.open(
-                client,
-                keys,
-                keys.rootPrefix(),
-                SelfPreservationOptions.defaults(),
-                Optional.of(options.dataDir.resolve(URLEncoder.encode(datacenter, UTF_8) + ".services")));
-        Future<?> unused = catalog.ready()
-                .thenAccept(services -> LOG.log(
-                        System.Logger.Level.INFO,
-                        "the registry of {0} has answered; services: {1}",
-                        datacenter,
-                        services.size()));
-        keepConfirmed(catalog::syncAsync);
-        return catalog;
+    private ServiceIndex openIndex(Client client, String datacenter, int maxCopiedKeys) throws IOException {
+        if (options.maxCopiedKeys < 0) {
+            throw new IllegalArgumentException("--copy-up-to must not be negative; with 0, nothing is copied");
+        }
+        Path file = options.dataDir.resolve(URLEncoder.encode(datacenter, UTF_8) + ".services");
+        return own(new ServiceIndex(client, new FollowedServices.Options(datacenter, keys, file, maxCopiedKeys)));
     }
 
-    /**
-     * By itself, a copy may wait for half a minute before it confirms that it is current, which DNS counts as stale.
-     */
-    private void keepConfirmed(Supplier<CompletableFuture<?>> sync) {
-        AtomicBoolean isRunning = new AtomicBoolean();
-        Runnable confirm = () -> {
-            if (isRunning.compareAndSet(false, true)) {
-                Future<?> unused = sync.get().whenComplete((done, failure) -> isRunning.set(false));
-            }
-        };
-        Future<?> schedule = timer.scheduleWithFixedDelay(confirm, CONFIRM_SECONDS, CONFIRM_SECONDS, TimeUnit.SECONDS);
-        own(() -> schedule.cancel(false));
-    }
-
-    private List<DnsZone> serviceZones(ServiceIndex local) {
+    private List<DnsZone> serviceZones(ServiceIndex local) throws IOException {
         Map<String, ServiceIndex> indexes =
                 new LinkedHashMap<>(Map.of(options.datacenter.toLowerCase(Locale.ROOT), local));
-        Objects.requireNonNullElse(options.remoteDatacenters, Map.<String, String>of())
-                .forEach((name, urls) -> {
-                    if (indexes.containsKey(name.toLowerCase(Locale.ROOT))) {
-                        throw new IllegalArgumentException(
-                                "two datacenters are named " + name + "; --datacenter names this agent's own");
-                    }
-                    indexes.put(
-                            name.toLowerCase(Locale.ROOT),
-                            own(new ServiceIndex(openCatalog(own(options.cluster.connect(urls)), name))));
-                });
+        Map<String, String> remotes = Objects.requireNonNullElse(options.remoteDatacenters, Map.of());
+        for (Map.Entry<String, String> remote : remotes.entrySet()) {
+            String name = remote.getKey();
+            if (indexes.containsKey(name.toLowerCase(Locale.ROOT))) {
+                throw new IllegalArgumentException(
+                        "two datacenters are named " + name + "; --datacenter names this agent's own");
+            }
+            Client client = own(options.cluster.connect(remote.getValue()));
+            indexes.put(name.toLowerCase(Locale.ROOT), openIndex(client, name, options.maxCopiedKeys));
+        }
         return options.domains.stream()
                 .<DnsZone>map(domain -> new ServiceZone(domain, indexes, options.dns()))
                 .toList();
     }
 
-    private List<DnsZone> openSkyDns(Client client, ServiceCatalog catalog) {
+    private List<DnsZone> openSkyDns(Client client, ServiceIndex index) {
         List<Name> domains = Objects.requireNonNullElse(options.skyDnsDomains, List.of());
         if (domains.isEmpty() && options.skyDnsPublished == null) {
             return List.of();
         }
         String path = options.skyDnsPath.replaceFirst("/+$", "");
         PrefixCache records = own(PrefixCache.open(client, path + "/", options.dataDir.resolve("skydns.records")));
-        keepConfirmed(records::syncAsync);
+
         if (options.skyDnsPublished != null) {
             own(new SkyDnsPublisher(
                     client,
-                    catalog,
+                    index.followed().catalog().orElseThrow(),
                     records,
                     new SkyDnsPublisher.Target(path, options.skyDnsPublished, options.folder)));
         }

@@ -155,6 +155,12 @@ public final class Client implements AutoCloseable {
                 channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED))));
     }
 
+    /** @hidden */
+    @Internal
+    public Namespace namespace() {
+        return namespace;
+    }
+
     /**
      * Returns the dispatcher that runs callbacks and completes futures, outside of the network thread.
      *

@@ -1,28 +1,28 @@
 package dev.pharos.discovery;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryOptions.DrainAcks;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.etcdnaming.EtcdNamingClient;
-import dev.pharos.discovery.internal.ConsumerAckWriter;
+import dev.pharos.discovery.internal.ConsumerAcks;
+import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.metrics.DiscoveryHealth;
 import dev.pharos.discovery.metrics.ServiceStats;
+import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Client for service discovery: registers services and finds their instances.
@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. A program needs one.
  */
 public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
-    private static final Duration ACK_SESSION_TTL = Duration.ofSeconds(10);
 
     private final Client client;
     private final boolean ownsClient;
@@ -49,14 +48,17 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     private final DiscoveryKeys keys;
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
     private final EtcdNamingClient etcdNaming;
-    /** The session of this consumer's acknowledgements, opened when first needed. Guarded by this object's monitor. */
-    private @Nullable Session ackSession;
+    private final SharedSessions sessions;
+
+    private final ConsumerAcks acks;
 
     private DiscoveryClient(Client client, boolean ownsClient, DiscoveryOptions options) {
         this.client = client;
         this.ownsClient = ownsClient;
         this.options = options;
         this.keys = options.keys();
+        this.sessions = new SharedSessions(client);
+        this.acks = new ConsumerAcks(client, sessions);
         this.etcdNaming =
                 new EtcdNamingClient(client, options.selfPreservation(), options.loadBalancer(), options.metrics());
     }
@@ -102,9 +104,11 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 .ttl(ttl));
     }
 
-    /** Registers an instance with all options. */
+    /** Registers an instance with all options. The instances of this client share a lease if their TTL is the same. */
     public Registration register(RegistrationRequest request) {
-        return Registration.start(client, keys, request, options.metrics());
+        Registration registration = Registration.start(client, sessions, keys, request, options.metrics());
+        acks.onRegistered();
+        return registration;
     }
 
     /** Returns the address under which this machine is registered, and why. */
@@ -125,22 +129,21 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 keys.servicePrefix(name),
                 options.selfPreservation(),
                 options.cacheFolder().map(folder -> folder.resolve(name + ".services")));
-        return new ServiceView(name, catalog, ackWriter(name), options.loadBalancer(), options.metrics());
+        return new ServiceView(name, catalog, acknowledge(name, catalog), options.loadBalancer(), options.metrics());
     }
 
-    private Optional<ConsumerAckWriter> ackWriter(String service) {
-        return options.acks() == DrainAcks.OFF
-                ? Optional.empty()
-                : Optional.of(new ConsumerAckWriter(ackSession(), keys.consumerAckPrefix(service) + UUID.randomUUID()));
-    }
-
-    private synchronized Session ackSession() {
-        Session current = ackSession;
-        if (current == null) {
-            current = Session.openRecovering(client, ACK_SESSION_TTL);
-            ackSession = current;
+    /** Returns what ends the acknowledgements. */
+    private Subscription acknowledge(String service, ServiceCatalog catalog) {
+        if (options.acks() == DrainAcks.OFF) {
+            return () -> {};
         }
-        return current;
+        String prefix = keys.consumerAckPrefix(service);
+        acks.set(prefix, ConsumerAck.of(0, false));
+        Subscription unused = catalog.addListener(update -> acks.onChange(
+                prefix,
+                update.before().getOrDefault(service, ServiceSnapshot.EMPTY),
+                update.after().getOrDefault(service, ServiceSnapshot.EMPTY)));
+        return () -> acks.remove(prefix);
     }
 
     /** Returns how up to date this program's view of each service is, for a health page. */
@@ -180,11 +183,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     public void close() {
         views.values().forEach(ServiceView::close);
         etcdNaming.close();
-        synchronized (this) {
-            if (ackSession != null) {
-                ackSession.close();
-            }
-        }
+        acks.close();
         if (ownsClient) {
             client.close();
         }

@@ -74,7 +74,6 @@ import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.ClientEndpoints;
 import dev.pharos.server.process.ClientEndpoints.HttpServices;
 import dev.pharos.server.process.GrpcServiceSet;
-import dev.pharos.server.process.HttpLeaderClient;
 import dev.pharos.server.process.InProcessGrpcServer;
 import dev.pharos.server.process.MemberHealthAdapter;
 import dev.pharos.server.process.PeerEndpoints;
@@ -375,7 +374,7 @@ public final class KvServer implements AutoCloseable {
                 pools,
                 componentOptions,
                 membership,
-                new HttpLeaderClient(peerClient),
+                peerClient,
                 authenticator,
                 componentOptions.callBudget(new OverdraftReporter(log, metrics.security().shareRefusals)));
         GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, watchHub, context));

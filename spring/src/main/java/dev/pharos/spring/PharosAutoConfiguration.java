@@ -40,6 +40,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -71,18 +72,22 @@ public final class PharosAutoConfiguration {
         return client;
     }
 
+    /** Lazy, like its users, so that an application without locks renews no lease for them. */
     @Bean
+    @Lazy
     @ConditionalOnMissingBean
     Session pharosSession(Client client, PharosProperties properties) {
         return Session.openRecovering(client, properties.sessionTtl());
     }
 
     @Bean
+    @Lazy
     NamedLocks pharosLocks(Session session) {
         return new NamedLocks(session);
     }
 
     @Bean
+    @Lazy
     Leaderships pharosLeaderships(Session session) {
         return new Leaderships(session);
     }
@@ -161,8 +166,8 @@ public final class PharosAutoConfiguration {
                 ObjectProvider<DiscoveryClient> discovery,
                 ObjectProvider<PharosServiceRegistry> registry,
                 ObjectProvider<ConfigCache> config,
-                Leaderships leaderships) {
-            return new PharosEndpoint(discovery, registry, config, leaderships);
+                ObjectProvider<Leaderships> leaderships) {
+            return new PharosEndpoint(discovery, registry, config, leaderships::getObject);
         }
     }
 }

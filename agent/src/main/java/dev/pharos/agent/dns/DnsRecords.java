@@ -40,10 +40,17 @@ public final class DnsRecords {
 
     /** Returns the labels in front of an origin, in lower case. */
     static List<String> labelsBefore(Name name, Name origin) {
+        List<String> labels = spelledLabelsBefore(name, origin);
+        labels.replaceAll(label -> label.toLowerCase(Locale.ROOT));
+        return labels;
+    }
+
+    /** Returns the labels in front of an origin, as the question spells them. */
+    static List<String> spelledLabelsBefore(Name name, Name origin) {
         List<String> labels = new ArrayList<>();
         for (int i = 0; i < name.labels() - origin.labels(); i++) {
             byte[] label = name.getLabel(i);
-            labels.add(new String(label, 1, label.length - 1, UTF_8).toLowerCase(Locale.ROOT));
+            labels.add(new String(label, 1, label.length - 1, UTF_8));
         }
         return labels;
     }

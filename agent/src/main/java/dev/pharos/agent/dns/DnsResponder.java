@@ -14,8 +14,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.EDNSOption;
@@ -51,6 +54,10 @@ public final class DnsResponder {
     /** A name that is a pointer, the fixed fields, and an IPv4 address. */
     private static final int MIN_RECORD_BYTES = 16;
 
+    private static final int MAX_WAITING_QUESTIONS = 1024;
+
+    private final Semaphore waiting = new Semaphore(MAX_WAITING_QUESTIONS);
+
     private final List<DnsZone> zones;
     private final DnsOptions options;
     private final InetAddress ownAddress;
@@ -73,19 +80,32 @@ public final class DnsResponder {
     }
 
     /** Returns the response; empty for what isn't a question, because two servers could answer each other forever. */
-    public Optional<byte[]> respond(byte[] bytes, Transport transport) {
+    public CompletableFuture<Optional<byte[]>> respond(byte[] bytes, Transport transport) {
         if (bytes.length < Header.LENGTH || (bytes[2] & 0x80) != 0) {
-            return Optional.empty();
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        Message query;
-        try {
-            query = new Message(bytes);
-        } catch (IOException | RuntimeException malformed) {
-            query = new Message((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff));
-        }
+        Message query = parse(bytes);
         Response response = answer(query);
+        if (response.loading == null || !waiting.tryAcquire()) {
+            return CompletableFuture.completedFuture(encode(response, transport));
+        }
+        return response.loading.handle((loaded, never) -> {
+            waiting.release();
+            return encode(answer(query), transport);
+        });
+    }
+
+    private static Message parse(byte[] bytes) {
+        try {
+            return new Message(bytes);
+        } catch (IOException | RuntimeException malformed) {
+            return new Message((bytes[0] & 0xff) << 8 | (bytes[1] & 0xff));
+        }
+    }
+
+    private Optional<byte[]> encode(Response response, Transport transport) {
         responses.apply(Rcode.string(response.rcode)).inc();
-        OPTRecord edns = query.getOPT();
+        OPTRecord edns = response.query.getOPT();
         int udpBytes = edns == null
                 ? CLASSIC_UDP_BYTES
                 : Math.max(CLASSIC_UDP_BYTES, Math.min(MAX_UDP_BYTES, edns.getPayloadSize()));
@@ -108,7 +128,10 @@ public final class DnsResponder {
         }
         Optional<DnsZone> zone = zoneOf(question.getName());
         if (zone.isPresent()) {
-            return toResponse(query, lookUp(zone.get(), question.getName(), question.getType()), zone);
+            Answer answer = lookUp(zone.get(), question.getName(), question.getType());
+            Response response = toResponse(query, answer, zone);
+            response.loading = answer.loading();
+            return response;
         }
         return zones.stream()
                 .filter(each -> question.getType() == Type.PTR)
@@ -145,7 +168,8 @@ public final class DnsResponder {
                     fits ? List.of(Entry.of(DnsRecords.address(name, 0, ownAddress))) : List.of(), Duration.ZERO);
         }
         if (type == Type.ANY && answer.rcode() == Rcode.NOERROR) {
-            return Answer.of(List.of(Entry.of(new HINFORecord(name, DClass.IN, 0, "RFC8482", ""))), answer.age());
+            Entry entry = Entry.of(new HINFORecord(name, DClass.IN, 0, "RFC8482", ""));
+            return new Answer(Rcode.NOERROR, List.of(entry), answer.age(), answer.loading());
         }
         return type == Type.CNAME ? answer : followAliases(answer, type);
     }
@@ -168,7 +192,8 @@ public final class DnsResponder {
                     next.rcode(),
                     Stream.concat(answer.entries().stream(), next.entries().stream())
                             .toList(),
-                    Collections.max(List.of(answer.age(), next.age())));
+                    Collections.max(List.of(answer.age(), next.age())),
+                    next.loading());
         }
         return answer;
     }
@@ -212,6 +237,10 @@ public final class DnsResponder {
         List<Entry> entries = List.of();
         Optional<Record> authority = Optional.empty();
         List<EDNSOption> explanation = List.of();
+
+        /** Completes when there may be a better response; null if there will be none. */
+        @Nullable
+        CompletableFuture<?> loading;
 
         Response(Message query, int rcode) {
             this.query = query;

@@ -32,7 +32,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -122,11 +121,12 @@ public final class DnsServer implements AutoCloseable {
     private final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket packet) {
+            InetSocketAddress sender = packet.sender();
             if (ctx.channel().isWritable()) {
                 responder
                         .respond(ByteBufUtil.getBytes(packet.content()), Transport.UDP)
-                        .ifPresent(response -> ctx.writeAndFlush(
-                                new DatagramPacket(Unpooled.wrappedBuffer(response), packet.sender())));
+                        .thenAccept(response -> response.ifPresent(
+                                bytes -> ctx.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(bytes), sender))));
             }
         }
 
@@ -139,10 +139,14 @@ public final class DnsServer implements AutoCloseable {
     private final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, ByteBuf question) {
-            Optional<byte[]> response = ctx.channel().isWritable()
-                    ? responder.respond(ByteBufUtil.getBytes(question), Transport.TCP)
-                    : Optional.empty();
-            response.ifPresentOrElse(bytes -> ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes)), ctx::close);
+            if (!ctx.channel().isWritable()) {
+                ctx.close();
+                return;
+            }
+            responder
+                    .respond(ByteBufUtil.getBytes(question), Transport.TCP)
+                    .thenAccept(response -> response.ifPresentOrElse(
+                            bytes -> ctx.writeAndFlush(Unpooled.wrappedBuffer(bytes)), ctx::close));
         }
 
         @Override

@@ -2,6 +2,8 @@ package dev.pharos.agent.dns;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
@@ -31,8 +33,18 @@ public interface DnsZone {
      *
      * @param entries empty with {@code NOERROR} if the name exists, but has no records of the type
      * @param age how old the data may be
+     * @param loading completes when there may be a better answer; null if there will be none
      */
-    record Answer(int rcode, List<Entry> entries, Duration age) {
+    record Answer(
+            int rcode,
+            List<Entry> entries,
+            Duration age,
+            @Nullable CompletableFuture<?> loading) {
+
+        Answer(int rcode, List<Entry> entries, Duration age) {
+            this(rcode, entries, age, null);
+        }
+
         static Answer of(List<Entry> entries, Duration age) {
             return new Answer(Rcode.NOERROR, entries, age);
         }

@@ -1,17 +1,14 @@
 package dev.pharos.agent.dns;
 
-import static java.util.Objects.requireNonNull;
-
 import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
 import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.pharos.client.model.Subscription;
-import dev.pharos.discovery.catalog.CatalogUpdate;
-import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.client.Client;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.internal.text.GoDuration;
 import dev.pharos.wire.registry.ServiceInstance;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -23,11 +20,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
 /** The services of one datacenter, prepared for questions by name, by node and by address. Thread-safe. */
 public final class ServiceIndex implements AutoCloseable {
@@ -38,8 +34,7 @@ public final class ServiceIndex implements AutoCloseable {
     private static final int MAX_HOST_NAMES = 10_000;
     private static final Duration HOST_NAME_REFRESH = Duration.ofSeconds(30);
 
-    private final ServiceCatalog catalog;
-    private final Subscription subscription;
+    private final FollowedServices followed;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
 
     /** How many names of services have each ending. */
@@ -48,8 +43,8 @@ public final class ServiceIndex implements AutoCloseable {
     private final Map<String, Set<Instance>> byNode = new ConcurrentHashMap<>();
     private final Map<InetAddress, Set<Instance>> byAddress = new ConcurrentHashMap<>();
 
-    /** Names that differ only in case are one name in DNS. Owned by the catalog's listener. */
-    private final Map<String, Set<String>> spellings = new HashMap<>();
+    /** Names that differ only in case are one name in DNS. Owned by the listener of the followed services. */
+    private final Map<String, Map<String, ServiceSnapshot>> spellings = new HashMap<>();
 
     private final ExecutorService resolver =
             Executors.newFixedThreadPool(2, new DefaultThreadFactory("host-names", true));
@@ -79,8 +74,6 @@ public final class ServiceIndex implements AutoCloseable {
                 }
             });
 
-    private volatile boolean isFilled;
-
     /** @param address empty if the instance has registered a host name */
     record Instance(ServiceInstance registered, Optional<InetAddress> address, boolean isPreserved) {
         String node() {
@@ -91,35 +84,20 @@ public final class ServiceIndex implements AutoCloseable {
     /** @param instances in the order of their ids */
     record Service(List<Instance> instances, long revision, Optional<Duration> ttl) {}
 
-    /** Follows a catalog, and closes it at the end. */
-    public ServiceIndex(ServiceCatalog catalog) {
-        this.catalog = catalog;
-        this.subscription = catalog.addListener(this::onUpdate);
-        // An empty registry causes no update. A full one must not count as filled before its services are here.
-        Future<?> unused = catalog.ready().thenAccept(first -> {
-            if (first.isEmpty()) {
-                isFilled = true;
-            }
-        });
+    /** Starts to follow a registry. */
+    public ServiceIndex(Client client, FollowedServices.Options options) throws IOException {
+        this.followed = new FollowedServices(client, options, this::update);
     }
 
-    private void onUpdate(CatalogUpdate update) {
-        Set<String> changed = new HashSet<>();
-        for (String name : update.changed()) {
-            String label = name.toLowerCase(Locale.ROOT);
-            spellings.computeIfAbsent(label, first -> new TreeSet<>()).add(name);
-            changed.add(label);
-        }
-        changed.forEach(label -> update(label, update.after()));
-        if (!update.after().isEmpty()) {
-            isFilled = true;
-        }
+    public FollowedServices followed() {
+        return followed;
     }
 
-    private void update(String label, Map<String, ServiceSnapshot> all) {
-        Set<String> names = requireNonNull(spellings.get(label));
-        names.retainAll(all.keySet());
-        List<ServiceSnapshot> snapshots = names.stream().map(all::get).toList();
+    private void update(String name, Optional<ServiceSnapshot> changed) {
+        String label = name.toLowerCase(Locale.ROOT);
+        Map<String, ServiceSnapshot> names = spellings.computeIfAbsent(label, first -> new TreeMap<>());
+        names.compute(name, (same, previous) -> changed.orElse(null));
+        List<ServiceSnapshot> snapshots = List.copyOf(names.values());
         List<Instance> instances = snapshots.stream()
                 .flatMap(snapshot -> snapshot.instances().stream()
                         .map(each -> new Instance(
@@ -193,7 +171,7 @@ public final class ServiceIndex implements AutoCloseable {
 
     /** Returns how old the services may be. */
     public Duration age() {
-        return isFilled ? catalog.age() : DnsZone.NEVER_FILLED;
+        return followed.age();
     }
 
     Optional<Service> find(String label) {
@@ -217,13 +195,7 @@ public final class ServiceIndex implements AutoCloseable {
 
     @Override
     public void close() {
-        subscription.close();
-        catalog.close();
+        followed.close();
         resolver.shutdownNow();
-    }
-
-    /** Returns why the registry refuses the agent; empty if it doesn't. */
-    public Optional<String> refusal() {
-        return catalog.refusal();
     }
 }

@@ -21,8 +21,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;
@@ -46,6 +48,9 @@ public final class ServiceZone implements DnsZone {
     private static final String SERVICE = "service";
     private static final Set<String> KINDS = Set.of(SERVICE, "node", "addr");
     private static final Pattern HEX_ADDRESS = Pattern.compile("\\p{XDigit}{8}|\\p{XDigit}{32}");
+
+    /** Limits the searches for one question, if services are followed on demand. */
+    private static final int MAX_SERVICE_LABELS = 6;
 
     private final Name origin;
     private final DnsOptions options;
@@ -98,7 +103,10 @@ public final class ServiceZone implements DnsZone {
             return Answer.of(List.of(), age);
         }
         Optional<Answer> answer = switch (kind.isEmpty() && hasUnderscores ? SERVICE : kind) {
-            case SERVICE -> lookUpService(name, type, labels, datacenter);
+            case SERVICE ->
+                datacenter.index().followed().isOnDemand()
+                        ? Optional.of(loadService(name, type, labels, datacenter))
+                        : lookUpService(name, type, labels, datacenter, age);
             case "node" -> lookUpNode(name, type, String.join(".", labels), datacenter.index());
             case "addr" -> lookUpAddress(name, type, String.join(".", labels));
             default -> Optional.empty();
@@ -113,12 +121,45 @@ public final class ServiceZone implements DnsZone {
         return labels.get(labels.size() - 1);
     }
 
-    private Optional<Answer> lookUpService(Name name, int type, List<String> labels, Datacenter datacenter) {
+    /** The registry knows services only by their exact names, so the question's own spelling is tried, too. */
+    private Answer loadService(Name name, int type, List<String> labels, Datacenter datacenter) {
+        Set<String> names = new HashSet<>(possibleServices(labels));
+        names.addAll(
+                possibleServices(DnsRecords.spelledLabelsBefore(name, origin).subList(0, labels.size())));
+        names.removeIf(service -> service.isEmpty() || service.contains("/"));
+        FollowedServices followed = datacenter.index().followed();
+        CompletableFuture<?> loading = followed.load(names);
+        boolean isLoaded = loading.isDone();
+        Duration age = followed.age(names);
+        Answer known = lookUpService(name, type, labels, datacenter, age)
+                .orElseGet(() -> datacenter.index().isEnding(String.join(".", labels))
+                        ? Answer.of(List.of(), age)
+                        : Answer.noSuchName(age));
+        return new Answer(
+                known.rcode(), known.entries(), known.age().isZero() ? Duration.ZERO : age, isLoaded ? null : loading);
+    }
+
+    private static List<String> possibleServices(List<String> labels) {
+        return isRfc2782(labels)
+                ? List.of(labels.get(0).substring(1))
+                : IntStream.range(Math.max(0, labels.size() - MAX_SERVICE_LABELS), labels.size())
+                        .mapToObj(start -> String.join(".", labels.subList(start, labels.size())))
+                        .toList();
+    }
+
+    private static boolean isRfc2782(List<String> labels) {
+        return labels.size() == 2
+                && labels.get(0).startsWith("_")
+                && labels.get(1).startsWith("_");
+    }
+
+    private Optional<Answer> lookUpService(
+            Name name, int type, List<String> labels, Datacenter datacenter, Duration age) {
         ServiceIndex index = datacenter.index();
         if (labels.size() > 1 && labels.get(0).equals("why")) {
             return Optional.of(
                     type == Type.TXT
-                            ? explain(name, select(labels.subList(1, labels.size()), index), index.age())
+                            ? explain(name, select(labels.subList(1, labels.size()), index), age)
                             : Answer.of(List.of(), index.age()));
         }
         return select(labels, index).flatMap(selection -> {
@@ -136,7 +177,7 @@ public final class ServiceZone implements DnsZone {
 
     /** The name of a service may have dots, so the longest one that exists is taken. */
     private static Optional<Selection> select(List<String> labels, ServiceIndex index) {
-        if (labels.size() == 2 && labels.get(0).startsWith("_") && labels.get(1).startsWith("_")) {
+        if (isRfc2782(labels)) {
             String second = labels.get(1).substring(1);
             return index.find(labels.get(0).substring(1)).map(service -> new Selection(service, List.of(), second));
         }
@@ -309,7 +350,10 @@ public final class ServiceZone implements DnsZone {
     private Optional<Answer> lookUpNode(Name name, int type, String node, ServiceIndex index) {
         return Optional.of(List.copyOf(index.onNode(node)))
                 .filter(instances -> !instances.isEmpty())
-                .map(instances -> addresses(name, type, options.ttl().toSeconds(), instances, index));
+                .map(instances -> addresses(name, type, options.ttl().toSeconds(), instances, index))
+                // The node may have instances of services that aren't followed.
+                .or(() -> Optional.of(new Answer(Rcode.SERVFAIL, List.of(), index.age()))
+                        .filter(unknown -> index.followed().isOnDemand()));
     }
 
     private Optional<Answer> lookUpAddress(Name name, int type, String label) {

@@ -139,7 +139,7 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private Reply health() {
-        Optional<String> refusal = sources.index().refusal();
+        Optional<String> refusal = sources.index().followed().refusal();
         if (refusal.isPresent()) {
             return Reply.text(503, "the registry refuses the agent: " + refusal.get());
         }

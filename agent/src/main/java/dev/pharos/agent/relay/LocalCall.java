@@ -2,6 +2,7 @@ package dev.pharos.agent.relay;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.GrpcRefusal;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
@@ -15,7 +16,6 @@ import java.util.Optional;
 
 /** A call of a local client, with its messages as bytes. It ends once; whatever is sent later is dropped. */
 public abstract class LocalCall extends ServerCall.Listener<byte[]> {
-    private static final Metadata.Key<String> HAS_LEADER = Caller.header("hasleader");
 
     private final ServerCall<byte[], byte[]> call;
     private final Caller caller;
@@ -27,7 +27,7 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
     protected LocalCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         this.call = call;
         this.caller = Caller.of(headers);
-        this.requiresLeader = "true".equals(headers.get(HAS_LEADER));
+        this.requiresLeader = "true".equals(headers.get(CallHeaders.HAS_LEADER));
     }
 
     /** Releases what the call holds. Called once, whichever side has ended it. */

@@ -70,6 +70,12 @@ final class BufferedWatch implements Consumer<WatchNotification> {
             onCreated(notification);
             return;
         }
+        // This stream requests no progress, so the member has sent it as a confirmation.
+        if (notification.isProgressOfAll()) {
+            long arrival = System.nanoTime();
+            execute(() -> session.onConfirmed(notification, arrival));
+            return;
+        }
         long size = notification
                 .response()
                 .map(response -> (long) response.getSerializedSize())

@@ -56,6 +56,8 @@ final class WatchSession {
     private volatile @Nullable CompletableFuture<?> pendingRead;
     private volatile boolean isEnded;
 
+    private volatile OptionalLong confirmedAt = OptionalLong.empty();
+
     WatchSession(WatchOptions options, WatchListener listener, WatchClient client, WatchStartPolicy startPolicy) {
         this.options = options;
         this.listener = listener;
@@ -166,6 +168,15 @@ final class WatchSession {
         } else {
             retry(failure, this::openWatch);
         }
+    }
+
+    void onConfirmed(WatchNotification progress, long arrival) {
+        confirmedAt = OptionalLong.of(arrival);
+        onNotification(progress);
+    }
+
+    OptionalLong confirmedAt() {
+        return confirmedAt;
     }
 
     private void onNotification(WatchResponse response) {

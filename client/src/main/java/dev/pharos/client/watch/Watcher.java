@@ -1,6 +1,8 @@
 package dev.pharos.client.watch;
 
 import dev.pharos.client.internal.CallbackDispatcher;
+import dev.pharos.wire.Internal;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The handle of a watch. Thread-safe. Futures complete on callback threads. */
@@ -35,6 +37,17 @@ public final class Watcher implements AutoCloseable {
      */
     public CompletableFuture<Long> syncAsync() {
         return dispatcher.dispatch(session.awaitCaughtUp());
+    }
+
+    /**
+     * Returns when a member last confirmed by itself that the listener has all events, by {@link System#nanoTime}.
+     * Pharos does that every few seconds, and etcd never.
+     *
+     * @hidden
+     */
+    @Internal
+    public OptionalLong confirmedAt() {
+        return session.confirmedAt();
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.pharos.discovery.catalog;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.Subscription;
-import dev.pharos.discovery.internal.ConsumerAckWriter;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancingStrategy;
 import dev.pharos.discovery.loadbalancer.PickedInstance;
@@ -37,7 +36,7 @@ public final class ServiceView implements AutoCloseable {
 
     private final String name;
     private final ServiceCatalog catalog;
-    private final Optional<ConsumerAckWriter> ackWriter;
+    private final Subscription acks;
     private final LoadBalancerOptions options;
     private final DiscoveryMetrics metrics;
     private final AvailabilityDiagnosis diagnosis;
@@ -48,26 +47,23 @@ public final class ServiceView implements AutoCloseable {
      * Creates a view of a catalog.
      *
      * @param catalog of this service alone; closed with this view
-     * @param ackWriter acknowledges draining instances, if this consumer is to do so
+     * @param acks this consumer's acknowledgements of draining instances; closed with this view
      * @hidden
      */
     @Internal
     public ServiceView(
             String name,
             ServiceCatalog catalog,
-            Optional<ConsumerAckWriter> ackWriter,
+            Subscription acks,
             LoadBalancerOptions options,
             DiscoveryMetrics metrics) {
         this.name = name;
         this.catalog = catalog;
-        this.ackWriter = ackWriter;
+        this.acks = acks;
         this.options = options;
         this.metrics = metrics;
         this.diagnosis = catalog.diagnosis(name);
         this.defaultBalancer = balancer(options);
-        ackWriter.ifPresent(writer -> {
-            Subscription unused = addListener(writer::onChange);
-        });
         this.metricsSubscription = metrics.addService(name, this::stats);
         if (metrics != DiscoveryMetrics.NONE) {
             Subscription unused = addListener(this::countPreserved);
@@ -252,6 +248,6 @@ public final class ServiceView implements AutoCloseable {
     public void close() {
         metricsSubscription.close();
         catalog.close();
-        ackWriter.ifPresent(ConsumerAckWriter::close);
+        acks.close();
     }
 }

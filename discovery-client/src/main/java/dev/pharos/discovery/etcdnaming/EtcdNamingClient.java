@@ -10,7 +10,6 @@ import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.wire.Internal;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -70,7 +69,7 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     private ServiceView open(String target) {
         EtcdNamingCodec codec = new EtcdNamingCodec(target);
         ServiceCatalog catalog = ServiceCatalog.open(client, codec, codec.prefix(), selfPreservation);
-        return new ServiceView(codec.service(), catalog, Optional.empty(), loadBalancer, metrics);
+        return new ServiceView(codec.service(), catalog, () -> {}, loadBalancer, metrics);
     }
 
     /**

@@ -1,6 +1,8 @@
 package dev.pharos.discovery.internal;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -10,6 +12,9 @@ import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
+import dev.pharos.wire.value.Bytes;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
@@ -54,6 +59,19 @@ public final class RegistryAccess {
                 .<Void>thenApply(result -> null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         toDiscoveryException(failure, "read and write the key " + key, permission)));
+    }
+
+    /** Completes with false if it is certain that no program watches a range with this key. Never fails. */
+    public CompletableFuture<Boolean> isWatched(String key, Duration timeout) {
+        ClusterChannel channel = client.rpc().channel();
+        if (!channel.mayUseOwnCalls() || timeout.isZero()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        IsWatchedRequest request = IsWatchedRequest.newBuilder()
+                .setKey(client.namespace().addPrefix(Bytes.fromUtf8(key)).toByteString())
+                .build();
+        return channel.call(RpcRequest.idempotent(FollowersGrpc.getIsWatchedMethod(), request, timeout))
+                .handle((response, failure) -> failure != null || response.getWatched());
     }
 
     /** @param permission the arguments of {@code etcdctl role grant-permission} */

@@ -7,11 +7,12 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
-import dev.pharos.discovery.internal.ConsumerAck;
+import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.value.Bytes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Watches the acknowledgements of a service's consumers until all have processed a revision. Called by one thread at a
@@ -21,22 +22,23 @@ import java.util.concurrent.CompletableFuture;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ConsumerAckWaiter implements WatchListener {
     private final long revision;
-    private final boolean isNoneEnough;
+    private final Supplier<CompletableFuture<Boolean>> mayHaveOthers;
     private final Map<Bytes, Long> acknowledged = new HashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    private ConsumerAckWaiter(long revision, boolean isNoneEnough) {
+    private ConsumerAckWaiter(long revision, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
         this.revision = revision;
-        this.isNoneEnough = isNoneEnough;
+        this.mayHaveOthers = mayHaveOthers;
     }
 
     /**
      * Completes when all consumers have acknowledged the revision. Cancel the future to stop watching.
      *
-     * @param isNoneEnough whether it completes if there are no consumers
+     * @param mayHaveOthers is asked if no consumer acknowledges: whether there may be some that only read
      */
-    static CompletableFuture<Void> whenAcked(long revision, Client client, String prefix, boolean isNoneEnough) {
-        ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, isNoneEnough);
+    static CompletableFuture<Void> whenAcked(
+            long revision, Client client, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
+        ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, mayHaveOthers);
         Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
         waiter.done.whenComplete((all, failure) -> watcher.close());
         return waiter.done;
@@ -55,8 +57,13 @@ final class ConsumerAckWaiter implements WatchListener {
                 acknowledged.remove(event.key());
             }
         }
-        if ((isNoneEnough || !acknowledged.isEmpty())
-                && acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
+        if (acknowledged.isEmpty()) {
+            mayHaveOthers.get().thenAccept(isPossible -> {
+                if (!isPossible) {
+                    done.complete(null);
+                }
+            });
+        } else if (acknowledged.values().stream().allMatch(acked -> acked >= revision)) {
             done.complete(null);
         }
     }

@@ -10,6 +10,7 @@ import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.HealthPublisher;
 import dev.pharos.discovery.internal.RegistryAccess;
+import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.discovery.model.DiscoveryException;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
@@ -61,7 +62,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final Client client;
     private final RegistryAccess access;
     private final String keyName;
+    private final SharedSessions.Use sessionUse;
+
     private final Session session;
+
+    private final Subscription sessionSubscription;
     private final PersistentKey key;
     private final String ackPrefix;
     private final Duration drainTimeout;
@@ -75,6 +80,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     /** Completes when the port is known, or none is needed. */
     private final CompletableFuture<Void> portKnown = new CompletableFuture<>();
 
+    private Subscription leaseSubscription = () -> {};
+
     private boolean wasRegistered;
     private boolean isRegistered;
     private boolean closed;
@@ -82,6 +89,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
     private Registration(
             Client client,
+            SharedSessions sessions,
             DiscoveryKeys keys,
             RegistrationRequest request,
             DetectedAddress address,
@@ -94,8 +102,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         this.drainTimeout = request.options().drainTimeout();
         this.ackPrefix = keys.consumerAckPrefix(instance.service());
         this.callbacks = client.dispatcher().serialExecutor();
-        this.session = Session.openRecovering(client, request.options().ttl());
+
         this.keyName = keys.key(instance.service(), KeyType.INSTANCE, instance.id());
+        this.sessionUse = sessions.use(request.options().ttl(), keyName);
+        this.session = sessionUse.session();
         warn(address.problem());
         if (!published.isMissingPort()) {
             portKnown.complete(null);
@@ -107,7 +117,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 : PersistentKey.start(session, keyBytes, value);
         this.metrics = RegistrationMetrics.start(metrics, instance.service());
         key.addListener(this::onKeyChange);
-        session.addListener(new LeaseListener());
+        this.sessionSubscription = session.addListener(new LeaseListener());
         this.monitor = isChecked
                 ? Optional.of(HealthMonitor.start(
                         FlapDampingOptions.defaults(), request.options().checks()))
@@ -124,13 +134,17 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      */
     @Internal
     public static Registration start(
-            Client client, DiscoveryKeys keys, RegistrationRequest request, DiscoveryMetrics metrics) {
+            Client client,
+            SharedSessions sessions,
+            DiscoveryKeys keys,
+            RegistrationRequest request,
+            DiscoveryMetrics metrics) {
         AddressDetector detector = AddressDetector.of(client.endpoints());
         DetectedAddress address = detector.detect(request);
         RegistrationRequest complete = address.port()
                 .map(number -> request.port(RegistrationRequest.MAIN_PORT, number))
                 .orElse(request);
-        Registration registration = new Registration(client, keys, complete, address, metrics);
+        Registration registration = new Registration(client, sessions, keys, complete, address, metrics);
         if (complete.isPortWanted()) {
             detector.detectUntil(request, client.dispatcher().serialExecutor(), registration::onDetected);
         }
@@ -312,7 +326,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final class LeaseListener implements SessionListener {
         @Override
         public void onLeaseGranted(KeepAliveLease lease) {
-            Subscription unused = lease.addListener(state -> notifyListeners());
+            synchronized (Registration.this) {
+                if (!closed) {
+                    leaseSubscription = lease.addListener(state -> notifyListeners());
+                }
+            }
         }
 
         @Override
@@ -335,7 +353,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
 
     /** What {@link #close(DrainMode)} does if the service has no consumer that acknowledges. */
     public enum DrainMode {
-        /** Waits for the whole drain timeout, since there may be consumers that only read. */
+        /** Waits for the whole drain timeout, unless the members know that nobody watches the service. etcd doesn't. */
         WAIT_FOR_UNKNOWN_CONSUMERS,
         /** Doesn't wait. The program gives such consumers time by other means. */
         KNOWN_CONSUMERS_ONLY
@@ -351,6 +369,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             published.setInstance(published.instance().withStatus(InstanceStatus.DRAINING));
             write();
             closed = true;
+            leaseSubscription.close();
             // With a lease, the instance may be visible before the write is confirmed. A lost one may be preserved by
             // consumers.
             boolean mayBeVisible = wasRegistered || session.state() == LeaseState.HELD;
@@ -361,8 +380,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         if (needsDraining) {
             drain(mode);
         }
+        sessionSubscription.close();
+        CompletableFuture<Void> released = key.retire();
         key.close();
-        session.close();
+        sessionUse.end(released);
     }
 
     /**
@@ -375,7 +396,12 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         String cause = written.isDone() ? "" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
             CompletableFuture<Void> acknowledged = ConsumerAckWaiter.whenAcked(
-                    written.join(), client, ackPrefix, mode == DrainMode.KNOWN_CONSUMERS_ONLY);
+                    written.join(),
+                    client,
+                    ackPrefix,
+                    () -> mode == DrainMode.KNOWN_CONSUMERS_ONLY
+                            ? CompletableFuture.completedFuture(false)
+                            : access.isWatched(keyName, drainTimeout));
             Futures.awaitCompletion(acknowledged, drainTimeout);
             acknowledged.cancel(false);
         } else {

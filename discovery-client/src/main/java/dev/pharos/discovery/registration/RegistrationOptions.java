@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param ttl how long a dead instance stays registered; whole seconds
  * @param drainTimeout how long a closed registration waits at most until all consumers have noticed; it waits for all
- *     of this time if no consumer acknowledges
+ *     of this time if the service may have consumers, but none that acknowledges
  * @param idConflictPolicy what to do if another program has the same id
  * @param missingPortPolicy what to do if the request has no port
  * @param checks the health checks that decide whether the instance gets calls; without any, it counts as healthy

@@ -11,11 +11,11 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.SnapshotWaiter;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.internal.ConsumerAck;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.internal.ConsumerAck;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,7 +107,7 @@ final class DiscoveryMetricsTest {
             assertThat(discovery.health().problems(LIMIT)).isEmpty();
             CompletableFuture<Void> acknowledged = new CompletableFuture<>();
             Watcher watcher = client.watch(WatchOptions.prefix("discovery.followers/lost/"), batch -> {
-                if (ConsumerAck.parse(batch.events().get(0).keyValue().value()).hasPreserved()) {
+                if (ConsumerAck.parse(batch.events().get(0).keyValue().value()).holding() > 0) {
                     acknowledged.complete(null);
                 }
             });

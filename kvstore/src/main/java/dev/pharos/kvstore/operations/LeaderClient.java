@@ -23,6 +23,11 @@ public interface LeaderClient {
         }
 
         @Override
+        public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
+            return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
+        }
+
+        @Override
         public CompletionStage<LeaseTimeToLiveResponse> timeToLive(
                 ClusterMember leader, LeaseTimeToLiveRequest request) {
             return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NOT_LEADER));
@@ -35,6 +40,9 @@ public interface LeaderClient {
     };
 
     CompletionStage<LeaseKeepAliveResponse> renew(ClusterMember leader, long lease);
+
+    /** Returns what {@link LeaseOperations#renewAllAsLeader} returns on the leader. */
+    CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases);
 
     CompletionStage<LeaseTimeToLiveResponse> timeToLive(ClusterMember leader, LeaseTimeToLiveRequest request);
 

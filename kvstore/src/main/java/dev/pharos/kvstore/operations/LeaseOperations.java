@@ -21,7 +21,9 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Grants, revokes, renews and lists leases. Thread-safe. */
@@ -29,11 +31,16 @@ public final class LeaseOperations {
     /** The TTL in responses about leases that don't exist. */
     public static final long NO_SUCH_LEASE = -1;
 
+    /** In place of a TTL, for a lease that can't be renewed together with others. */
+    public static final long RENEW_ALONE = -1;
+
     private final MemberContext member;
     private final LeaseStore leases;
     private final LeaseRenewals renewals;
     private final QuotaEnforcer quota;
     private final LeaderForwarder leader;
+
+    private final RenewalBatcher batcher = new RenewalBatcher(this::renewAll);
 
     /** A lease without keys is open to every user, so its id must not be guessed. */
     private final SecureRandom ids = new SecureRandom();
@@ -67,15 +74,53 @@ public final class LeaseOperations {
      * revision before the renewal.
      */
     public CompletionStage<LeaseKeepAliveResponse> renew(long id) {
+        return respond(member.header(), id, renewAlone(id));
+    }
+
+    /** Like {@link #renew}, but may wait some milliseconds for the renewals of others, which costs much less. */
+    public CompletionStage<LeaseKeepAliveResponse> renewSoon(long id) {
+        if (member.reads().isImmediate()) {
+            return renew(id);
+        }
         ResponseHeader header = member.header();
+        leases.extendForRenewal(id);
+        return respond(
+                header,
+                id,
+                batcher.renew(id)
+                        .thenCompose(
+                                ttl -> ttl == RENEW_ALONE ? renewAlone(id) : CompletableFuture.completedFuture(ttl)));
+    }
+
+    private static CompletionStage<LeaseKeepAliveResponse> respond(
+            ResponseHeader header, long id, CompletionStage<Long> renewal) {
+        return renewal.thenApply(ttl -> LeaseKeepAliveResponse.newBuilder()
+                .setHeader(header)
+                .setID(id)
+                .setTTL(ttl)
+                .build());
+    }
+
+    private CompletionStage<Long> renewAlone(long id) {
         return leader.call(new LeaderCall<>(
-                        () -> renewAsLeader(id),
-                        there -> leader.client().renew(there, id).thenApply(LeaseKeepAliveResponse::getTTL)))
-                .thenApply(ttl -> LeaseKeepAliveResponse.newBuilder()
-                        .setHeader(header)
-                        .setID(id)
-                        .setTTL(ttl)
-                        .build());
+                () -> renewAsLeader(id),
+                there -> leader.client().renew(there, id).thenApply(LeaseKeepAliveResponse::getTTL)));
+    }
+
+    private CompletionStage<List<Long>> renewAll(List<Long> ids) {
+        return leader.call(new LeaderCall<>(
+                () -> renewAllAsLeader(ids), there -> leader.client().renewAll(there, ids)));
+    }
+
+    /** Like {@link #renewAsLeader}, but with {@link #RENEW_ALONE} for a lease that would make the others wait. */
+    public CompletionStage<List<Long>> renewAllAsLeader(List<Long> ids) {
+        ids.forEach(leases::extendForRenewal);
+        return member.reads()
+                .confirm()
+                .thenApply(leads -> ids.stream()
+                        .map(id -> countRenewal(
+                                renewals.renew(id).toCompletableFuture().getNow(RENEW_ALONE)))
+                        .toList());
     }
 
     /**

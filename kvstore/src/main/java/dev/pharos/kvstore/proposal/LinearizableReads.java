@@ -52,7 +52,7 @@ public final class LinearizableReads {
     /** Completes on any thread, possibly immediately. Fails with a {@link RequestRejectedException}. */
     public CompletableFuture<Void> confirm() {
         RaftStatus status = node.status();
-        if (isSoleLeader(status) && status.term() == confirmedTerm) {
+        if (isImmediate(status)) {
             return CONFIRMED;
         }
         CompletableFuture<Void> confirmed = new CompletableFuture<>();
@@ -71,6 +71,15 @@ public final class LinearizableReads {
             }
         });
         return confirmed;
+    }
+
+    /** Whether {@link #confirm} asks nobody at the moment. */
+    public boolean isImmediate() {
+        return isImmediate(node.status());
+    }
+
+    private boolean isImmediate(RaftStatus status) {
+        return isSoleLeader(status) && status.term() == confirmedTerm;
     }
 
     /** The read index proves the term in which it was requested, if that is still the current term. */

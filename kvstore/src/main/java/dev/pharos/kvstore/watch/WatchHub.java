@@ -12,6 +12,8 @@ import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.Bytes;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -98,6 +100,15 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     /** Ends the streams that require a leader. Call it when the member has been without a leader for too long. */
     public void leaderLost() {
         post(WatchEngine::leaderLost);
+    }
+
+    /** Completes with whether a range with this key is watched. Watches of single keys don't count. */
+    public CompletableFuture<Boolean> isWatched(Bytes key) {
+        CompletableFuture<Boolean> answer = new CompletableFuture<>();
+        if (!tasks.put(to -> answer.complete(to.isWatched(key)))) {
+            answer.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
+        }
+        return answer;
     }
 
     /** Ends all open streams. New ones can still be opened. */

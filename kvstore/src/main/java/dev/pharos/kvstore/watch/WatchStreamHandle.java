@@ -54,6 +54,11 @@ public final class WatchStreamHandle implements AutoCloseable {
         return request(engine -> engine.requestProgress(requireOpen()));
     }
 
+    /** Sends a progress notification that the client hasn't requested, if all watchers of the stream are synced. */
+    public void notifyProgress() {
+        hub.post(engine -> engine.notifyProgress(requireOpen()));
+    }
+
     /** Call this when the sink is ready again. */
     public void onReady() {
         if (readyPosted.compareAndSet(false, true)) {

@@ -11,6 +11,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.cache.CacheFile.SavedSnapshot;
+import dev.pharos.wire.internal.CallHeaders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +48,11 @@ public final class PrefixCache implements AutoCloseable {
     private static final int MAX_CHECK_SHARE = 1000;
 
     /** The maximum interval between checks. Without it, one slow response would let the age grow for a long time. */
-    private static final long MAX_CHECK_SECONDS = 30;
+    private static final long MAX_CHECK_SECONDS = 10;
+
+    /** A member that confirms its watches does so at least this often. */
+    private static final long CONFIRMATION_NANOS =
+            CallHeaders.CONFIRMATION_INTERVAL.plusSeconds(2).toNanos();
 
     private final String prefix;
     private final Optional<CacheFileWriter> fileWriter;
@@ -188,7 +193,8 @@ public final class PrefixCache implements AutoCloseable {
 
     /** The maximum age of the newest snapshot: how long ago it was certainly current. Normally some seconds. */
     public Duration age() {
-        return Duration.ofNanos(System.nanoTime() - currentAt);
+        return Duration.ofNanos(
+                System.nanoTime() - Math.max(currentAt, watcher.confirmedAt().orElse(currentAt)));
     }
 
     /**
@@ -263,18 +269,28 @@ public final class PrefixCache implements AutoCloseable {
         return snapshot;
     }
 
-    /** A watch doesn't report that nothing has changed, so the cache has to ask regularly. */
+    /** A watch on etcd doesn't report that nothing has changed, so the cache has to ask regularly. */
     private void check() {
         long requestedAt = System.nanoTime();
+        if (requestedAt - watcher.confirmedAt().orElse(openedAt) < CONFIRMATION_NANOS) {
+            checkAfter(0);
+            return;
+        }
         syncAsync().whenComplete((snapshot, failure) -> {
             long elapsed = System.nanoTime() - requestedAt;
-            long interval = Math.min(elapsed * MAX_CHECK_SHARE, TimeUnit.SECONDS.toNanos(MAX_CHECK_SECONDS));
-            long delay = Math.max(TimeUnit.SECONDS.toNanos(MIN_CHECK_SECONDS), failure == null ? interval : 0);
-            if (!closed) {
-                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, callbacks)
-                        .execute(this::check);
-            }
+            checkAfter(
+                    failure == null
+                            ? Math.min(elapsed * MAX_CHECK_SHARE, TimeUnit.SECONDS.toNanos(MAX_CHECK_SECONDS))
+                            : 0);
         });
+    }
+
+    private void checkAfter(long nanos) {
+        if (!closed) {
+            long delay = Math.max(TimeUnit.SECONDS.toNanos(MIN_CHECK_SECONDS), nanos);
+            CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, callbacks)
+                    .execute(this::check);
+        }
     }
 
     private SavedSnapshot toSave() {

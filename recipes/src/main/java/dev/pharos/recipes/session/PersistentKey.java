@@ -7,6 +7,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
@@ -14,12 +15,15 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
+import dev.pharos.wire.Internal;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +45,9 @@ public final class PersistentKey implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
+    /** How long {@link #retire} looks out for a write that had no response. Servers give up on a request much earlier. */
+    private static final long LATE_WRITE_SECONDS = 60;
+
     private final Client client;
     private final OwnWriteTracker tracker;
     private final Executor callbacks;
@@ -48,6 +55,9 @@ public final class PersistentKey implements AutoCloseable {
 
     /** Completes when nothing is left to write: the key was closed and deleted, or disappears with its lease. */
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    /** Completes when this object won't write any more. */
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     private final Watcher watcher;
     private final Subscription leaseSubscription;
@@ -61,6 +71,10 @@ public final class PersistentKey implements AutoCloseable {
 
     /** Whether a write, or the backoff after one, is under way. */
     private boolean writing;
+
+    private boolean needsDeletion;
+
+    private boolean hasUnansweredWrite;
 
     private PersistentKeyState state = PersistentKeyState.PENDING;
     private CompletableFuture<Long> written = new CompletableFuture<>();
@@ -148,7 +162,7 @@ public final class PersistentKey implements AutoCloseable {
         lease = newest;
         if (state == PersistentKeyState.CLOSED) {
             // The lease that was lost takes the key with it.
-            finished.complete(null);
+            released.complete(null);
         } else if (newest != null || state == PersistentKeyState.PRESENT) {
             rewrite(PersistentKeyState.PENDING);
         }
@@ -156,12 +170,12 @@ public final class PersistentKey implements AutoCloseable {
 
     private synchronized void endSession() {
         setLease(null);
-        finished.complete(null);
+        released.complete(null);
         written.completeExceptionally(new SessionLostException("the session has ended"));
     }
 
     private void rewrite(PersistentKeyState next) {
-        if (state == PersistentKeyState.CLOSED || finished.isDone()) {
+        if (state == PersistentKeyState.CLOSED || released.isDone()) {
             return;
         }
         if (written.isDone()) {
@@ -188,13 +202,14 @@ public final class PersistentKey implements AutoCloseable {
     /** Writes the key if it should exist and doesn't, or deletes it after close. */
     private void write() {
         KeepAliveLease current = lease;
-        if (writing || current == null || finished.isDone()) {
+        if (writing || current == null || released.isDone()) {
             return;
         }
         if (state == PersistentKeyState.PENDING) {
             Bytes next = value;
             commit(tracker.put(next, current.id()), result -> onWritten(next, current, result));
-        } else if (state == PersistentKeyState.CLOSED) {
+        } else if (needsDeletion) {
+            needsDeletion = false;
             commit(tracker.delete(), result -> finished.complete(null));
         }
     }
@@ -207,6 +222,8 @@ public final class PersistentKey implements AutoCloseable {
                     then.accept(result);
                     writeNext();
                 } else {
+                    hasUnansweredWrite |= CompletionCause.of(failure) instanceof CallOutcomeUnknownException;
+                    needsDeletion = state == PersistentKeyState.CLOSED;
                     delay = backoff.after(failure);
                     delay.thenRunAsync(this::writeNext, client.dispatcher().serialExecutor());
                 }
@@ -247,6 +264,10 @@ public final class PersistentKey implements AutoCloseable {
         }
         for (WatchEvent event : batch.events()) {
             boolean isOwn = event.isPut() && tracker.isOwnLease(event.keyValue().lease());
+            if (isOwn && state == PersistentKeyState.CLOSED && hasUnansweredWrite) {
+                needsDeletion = true;
+                write();
+            }
             boolean isNewest =
                     isOwn && event.keyValue().value().equals(value) && state != PersistentKeyState.OWNED_BY_OTHER;
             if (!isNewest && tracker.recordForeignWrite(event.keyValue().modRevision())) {
@@ -262,20 +283,54 @@ public final class PersistentKey implements AutoCloseable {
      */
     @Override
     public void close() {
-        synchronized (this) {
-            if (state == PersistentKeyState.CLOSED) {
-                return;
-            }
-            setState(PersistentKeyState.CLOSED);
-            written.completeExceptionally(new IllegalStateException("the key is closed"));
-            if (lease == null) {
-                finished.complete(null);
-            }
-            writeNow();
+        if (startClosing()) {
+            watcher.close();
+            finished.thenRun(() -> released.complete(null));
         }
-        watcher.close();
-        finished.thenRun(leaseSubscription::close);
         Futures.awaitCompletion(finished, CLOSE_TIMEOUT);
+    }
+
+    /**
+     * Like {@link #close}, but doesn't wait, and deletes the key again if a write without a response is applied late.
+     * Until the future completes, nothing else may keep this key with the same session.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<Void> retire() {
+        if (startClosing()) {
+            finished.thenRun(() -> {
+                if (!hasUnansweredWrite()) {
+                    released.complete(null);
+                }
+                released.completeOnTimeout(null, LATE_WRITE_SECONDS, TimeUnit.SECONDS);
+            });
+        }
+        return released.copy();
+    }
+
+    private synchronized boolean hasUnansweredWrite() {
+        return hasUnansweredWrite;
+    }
+
+    /** Returns false if the key was closed before. */
+    private synchronized boolean startClosing() {
+        if (state == PersistentKeyState.CLOSED) {
+            return false;
+        }
+        setState(PersistentKeyState.CLOSED);
+        written.completeExceptionally(new IllegalStateException("the key is closed"));
+        needsDeletion = true;
+        released.thenRun(() -> {
+            finished.complete(null);
+            watcher.close();
+            leaseSubscription.close();
+        });
+        if (lease == null) {
+            released.complete(null);
+        }
+        writeNow();
+        return true;
     }
 
     @Override

@@ -9,10 +9,12 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.DelayingProxy;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +73,28 @@ final class PersistentKeyTest {
             assertThat(key.state()).isEqualTo(PersistentKeyState.PRESENT);
         }
         assertThat(client.kv().get("a")).isEmpty();
+    }
+
+    @Test
+    void a_retired_key_is_deleted_again_if_an_unanswered_write_comes_late() {
+        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client behind = Client.connect(proxy.endpoint());
+                Session shared = Session.open(behind, Duration.ofMinutes(10))) {
+            PersistentKey key = PersistentKey.start(shared, "a", "1");
+            key.whenPresent().join();
+            proxy.dropResponses();
+            key.update("2");
+            Await.until(() -> stored().value().toUtf8().equals("2"));
+            proxy.breakConnections();
+            proxy.heal();
+            CompletableFuture<Void> released = key.retire();
+            Await.until(() -> client.kv().get("a").isEmpty());
+
+            client.kv().put(Put.of("a", "2").withLease(shared.lease().id()));
+
+            Await.until(() -> client.kv().get("a").isEmpty());
+            assertThat(released).isNotDone();
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.pharos.wire.error.ErrorExplanation;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
@@ -45,8 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the event loop of the connection. Services answer on any thread.
  */
 final class MultiplexStream extends ServerCall.Listener<CallBatch> {
-    private static final Metadata.Key<String> HAS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The objects of a call that waits, without its request and response. */
     private static final int CALL_BYTES = 640;
@@ -88,7 +87,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
         this.tracerFactories = tracerFactories;
         this.onEnd = onEnd;
         headersWithLeader.merge(headers);
-        headersWithLeader.put(HAS_LEADER, "true");
+        headersWithLeader.put(CallHeaders.HAS_LEADER, "true");
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
+import dev.pharos.server.api.followers.FollowerService;
 import dev.pharos.server.api.grpc.AuthService;
 import dev.pharos.server.api.grpc.ClusterService;
 import dev.pharos.server.api.grpc.KvService;
@@ -27,6 +28,7 @@ import dev.pharos.server.api.grpc.LeaseService;
 import dev.pharos.server.api.grpc.MaintenanceService;
 import dev.pharos.server.api.grpc.RangeCallHandler;
 import dev.pharos.server.api.grpc.SnapshotStreamer;
+import dev.pharos.server.api.grpc.WatchConfirmations;
 import dev.pharos.server.api.grpc.WatchService;
 import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
@@ -65,6 +67,8 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final RequestHandler peerApi;
     private final LeaseOperations leaseOperations;
     private final LeaseService leases;
+    private final FollowerService followers;
+
     private final long quotaBytes;
     private final WatchHub hub;
     private final List<ServerServiceDefinition> definitions;
@@ -96,7 +100,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LeaderTransfer(member, componentOptions.requestTimeout()),
                 pools.readers().of(Tenant.SERVER));
         LeaderForwarder leaderForwarder =
-                new LeaderForwarder(member, context.leaderClient(), componentOptions.requestTimeout());
+                new LeaderForwarder(member, new HttpLeaderClient(context.peers()), componentOptions.requestTimeout());
         LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
         this.leaseOperations = leases;
         this.leases = new LeaseService(leases);
@@ -110,12 +114,25 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new PromotionRequestHandler(clusterId, cluster),
                 new LeaseRequestHandler(leases),
                 new HashKvRequestHandler(clusterId, maintenance),
-                new DowngradeRequestHandler(clusterId, downgrades));
+                new DowngradeRequestHandler(clusterId, downgrades),
+                hub);
+        this.followers = new FollowerService(
+                kv,
+                leases,
+                hub,
+                context.peers(),
+                context.callMemory(),
+                options.service().limits().maxTxnOps());
+        unused = pools.timer().scheduleWithFixedDelay(followers::tick, 1, 1, TimeUnit.SECONDS);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
                 kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
-                new WatchService(hub, () -> responseOrigin(member)).definition(),
+                new WatchService(
+                                hub,
+                                () -> responseOrigin(member),
+                                WatchConfirmations.start(member.reads(), pools.timer()))
+                        .definition(),
                 this.leases.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
@@ -123,6 +140,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
                 new TurnService(localClient).bindService(),
+                followers.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
@@ -185,6 +203,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     public void endStreams() {
         hub.endAll(EtcdError.STOPPED);
         leases.stop();
+        followers.stop();
     }
 
     @Override

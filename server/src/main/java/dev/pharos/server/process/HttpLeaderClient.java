@@ -3,6 +3,7 @@ package dev.pharos.server.process;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.LeaderClient;
+import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.cluster.peer.client.PeerRejectedException;
 import dev.pharos.wire.error.EtcdError;
@@ -10,6 +11,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +36,17 @@ public final class HttpLeaderClient implements LeaderClient {
                 rejection -> rejection.status() == NOT_FOUND
                         ? CompletableFuture.completedFuture(
                                 LeaseKeepAliveResponse.newBuilder().setID(lease).build())
+                        : CompletableFuture.failedFuture(rejection));
+    }
+
+    /** A leader of etcd doesn't know this request. */
+    @Override
+    public CompletionStage<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
+        return handleRejection(
+                client.renewAll(leader, leases),
+                rejection -> rejection.status() == NOT_FOUND
+                        ? CompletableFuture.completedFuture(
+                                Collections.nCopies(leases.size(), LeaseOperations.RENEW_ALONE))
                         : CompletableFuture.failedFuture(rejection));
     }
 

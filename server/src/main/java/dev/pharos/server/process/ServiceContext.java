@@ -1,7 +1,7 @@
 package dev.pharos.server.process;
 
-import dev.pharos.kvstore.operations.LeaderClient;
 import dev.pharos.kvstore.operations.PeerReachability;
+import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.security.Authenticator;
@@ -14,6 +14,6 @@ public record ServiceContext(
         WorkerPools pools,
         ComponentOptions componentOptions,
         PeerReachability reachability,
-        LeaderClient leaderClient,
+        PeerClient peers,
         Authenticator authenticator,
         FairBudget callMemory) {}

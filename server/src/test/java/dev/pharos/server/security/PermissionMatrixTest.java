@@ -80,6 +80,10 @@ class PermissionMatrixTest {
             Observe              | p        | name: 'app'
             AwaitTurn            | p        | name: 'app' key: 'app/k' create_revision: 2
             AwaitTurn            |          | name: 'app' key: 'secret' create_revision: 2
+            Follow               | n r w p  |
+            Follow               | p        | positions {prefix: 'app/f/' left: true}
+            Follow               |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}
+            IsWatched            | r p      | key: 'app/k'
             Multiplex            | - n r w p| calls {id: 1 method: 'etcdserverpb.KV/Put' request: '\\n\\005app/k'}
             MemberAdd            |          |
             MemberRemove         |          |

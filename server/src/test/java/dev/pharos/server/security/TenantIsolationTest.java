@@ -173,6 +173,8 @@ class TenantIsolationTest {
         String turn = "name: 'app/lock' key: 'app/waiter' create_revision: " + waiterRevision;
         return switch (method) {
             case "AwaitTurn" -> turn;
+            case "Follow" -> "lease: 2 positions {prefix: 'app/followers/'}";
+            case "IsWatched" -> "key: 'app/k'";
             case "Multiplex" ->
                 UserClient.batch(
                         UserClient.carried(1, "AwaitTurn", turn),

@@ -18,6 +18,7 @@ import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.Call;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
@@ -61,7 +62,8 @@ record UserClient(Channel channel, String token) {
                         LockGrpc.getServiceDescriptor(),
                         ElectionGrpc.getServiceDescriptor(),
                         CallsGrpc.getServiceDescriptor(),
-                        TurnsGrpc.getServiceDescriptor())
+                        TurnsGrpc.getServiceDescriptor(),
+                        FollowersGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(
                         method -> methods.put(method.getBareMethodName(), (MethodDescriptor<Message, Message>) method));

@@ -10,7 +10,7 @@ import java.util.Optional;
  *   FOLDER/SERVICE/instances/ID      what an instance registered; attached to its lease
  *   FOLDER/SERVICE/overrides/ID      an operator's override of it; permanent, or attached to a lease of its own
  *   FOLDER/SERVICE/settings          settings of the whole service
- *   FOLDER.followers/SERVICE/ID      a consumer's acknowledgement; attached to its lease
+ *   FOLDER.followers/SERVICE/ID      the acknowledgement of a consumer, or of a member for its consumers; leased
  * </pre>
  *
  * Acknowledgements have a prefix of their own: consumers write them whenever instances drain, and would otherwise all

@@ -7,7 +7,7 @@ import dev.pharos.client.kv.Kv;
 import dev.pharos.client.lease.LeaseInfo;
 import dev.pharos.client.lease.Leases;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.discovery.internal.ConsumerAck;
+import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
@@ -51,9 +51,9 @@ public final class RegistryReader {
                 .map(pair -> ConsumerAck.parse(pair.value()))
                 .toList();
         return new FollowerSummary(
-                all.size(),
+                all.stream().mapToLong(ConsumerAck::followers).sum(),
                 all.stream().mapToLong(ConsumerAck::revision).min().orElse(0),
-                all.stream().filter(ConsumerAck::hasPreserved).count());
+                all.stream().mapToLong(ConsumerAck::holding).sum());
     }
 
     /** A lease; empty if it has expired or {@code id} is 0. */

@@ -8,6 +8,7 @@ import dev.pharos.client.internal.failover.RankedEndpoints;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -47,7 +48,6 @@ public final class ClusterChannel implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
-    static final Metadata.Key<String> LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     static final AuthToken NO_TOKEN = new AuthToken(Optional.empty());
 
@@ -178,7 +178,16 @@ public final class ClusterChannel implements AutoCloseable {
      */
     public <Q, A> RequestStream<Q> open(
             MethodDescriptor<Q, A> method, StreamListener<A> listener, LeaderRequirement leaderRequirement) {
-        StreamingCall<Q, A> stream = new StreamingCall<>(this, method, listener, leaderRequirement);
+        return open(method, listener, leaderRequirement, new Metadata());
+    }
+
+    /** Opens a stream with further metadata. */
+    public <Q, A> RequestStream<Q> open(
+            MethodDescriptor<Q, A> method,
+            StreamListener<A> listener,
+            LeaderRequirement leaderRequirement,
+            Metadata headers) {
+        StreamingCall<Q, A> stream = new StreamingCall<>(this, method, listener, leaderRequirement, headers);
         activeEndpoint.track(stream);
         transportMetrics.streamOpened();
         if (closed) {
@@ -235,6 +244,11 @@ public final class ClusterChannel implements AutoCloseable {
         GrpcConnection connection = target.connection();
         return connection.multiplexer(
                 target.token(), () -> new Multiplexer(connection.channel(), target.token(), eventLoop(), maxBytes));
+    }
+
+    /** Whether the options allow what Pharos has in addition to etcd's API. */
+    public boolean mayUseOwnCalls() {
+        return options.isMultiplexing();
     }
 
     /** Whether the member that calls go to is known to have those that etcd lacks. */
@@ -297,7 +311,7 @@ public final class ClusterChannel implements AutoCloseable {
         headers.put(VERSION, API_VERSION);
         token.text().ifPresent(text -> headers.put(TOKEN, text));
         if (leaderRequirement == LeaderRequirement.REQUIRED) {
-            headers.put(LEADER, "true");
+            headers.put(CallHeaders.HAS_LEADER, "true");
         }
         return headers;
     }

@@ -5,6 +5,7 @@ import dev.pharos.client.internal.failover.ResponseTimer;
 import dev.pharos.client.internal.failover.TrackedCall;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.RetryPolicy;
 import io.grpc.CallOptions;
@@ -265,8 +266,8 @@ public final class ForwardedCall<Q, A> {
             headers.merge(options.headers());
             headers.put(GATEWAY, "*/*");
             if (needsLeader()) {
-                headers.discardAll(ClusterChannel.LEADER);
-                headers.put(ClusterChannel.LEADER, "true");
+                headers.discardAll(CallHeaders.HAS_LEADER);
+                headers.put(CallHeaders.HAS_LEADER, "true");
             }
             call.start(this, headers);
             if (requestedResponses > 0) {

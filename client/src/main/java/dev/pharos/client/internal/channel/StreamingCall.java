@@ -39,6 +39,8 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     private final MethodDescriptor<Q, A> method;
     private final StreamListener<A> listener;
     private final LeaderRequirement leaderRequirement;
+    private final Metadata furtherHeaders;
+
     private final ResponseTimer timer = new ResponseTimer();
     private final Queue<Consumer<ClientCall<Q, A>>> bufferedOperations = new ArrayDeque<>();
 
@@ -57,7 +59,9 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             ClusterChannel channel,
             MethodDescriptor<Q, A> method,
             StreamListener<A> listener,
-            LeaderRequirement leaderRequirement) {
+            LeaderRequirement leaderRequirement,
+            Metadata furtherHeaders) {
+        this.furtherHeaders = furtherHeaders;
         this.channel = channel;
         this.method = method;
         this.listener = listener;
@@ -90,7 +94,9 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
         }
         Object usedId = acquired.connection().connectionId();
         ClientCall<Q, A> started = acquired.connection().channel().newCall(method, CallOptions.DEFAULT);
-        started.start(new ResponseListener(acquired), ClusterChannel.headers(acquired.token(), leaderRequirement));
+        Metadata headers = ClusterChannel.headers(acquired.token(), leaderRequirement);
+        headers.merge(furtherHeaders);
+        started.start(new ResponseListener(acquired), headers);
         call = started;
         connection = acquired.connection();
         connectionId = usedId;

@@ -8,6 +8,7 @@ import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchCancelRequest;
@@ -16,6 +17,7 @@ import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,10 +47,12 @@ public final class ResumingWatchStream implements AutoCloseable {
     private static final Duration PERMISSION_CHECK_TIMEOUT = Duration.ofSeconds(5);
 
     /** The watch id in the response to a progress request. */
-    private static final long ALL_WATCHES = -1;
+    static final long ALL_WATCHES = -1;
 
     private final ClusterChannel channel;
     private final Executor eventLoop;
+    private final Metadata headers = new Metadata();
+
     private final WatchRegistry registry = new WatchRegistry();
     private @Nullable RequestStream<WatchRequest> stream;
 
@@ -62,7 +66,11 @@ public final class ResumingWatchStream implements AutoCloseable {
 
     private boolean isClosed;
 
-    public ResumingWatchStream(ClusterChannel channel) {
+    /** @param wantsConfirmations see {@link CallHeaders#CONFIRMATIONS} */
+    public ResumingWatchStream(ClusterChannel channel, boolean wantsConfirmations) {
+        if (wantsConfirmations) {
+            headers.put(CallHeaders.CONFIRMATIONS, "true");
+        }
         this.channel = channel;
         this.eventLoop = channel.eventLoop();
     }
@@ -138,7 +146,10 @@ public final class ResumingWatchStream implements AutoCloseable {
         }
         if (stream == null) {
             stream = channel.open(
-                    WatchGrpc.getWatchMethod(), new WatchResponseListener(generation), LeaderRequirement.REQUIRED);
+                    WatchGrpc.getWatchMethod(),
+                    new WatchResponseListener(generation),
+                    LeaderRequirement.REQUIRED,
+                    headers);
             withheldRequests = 0;
             requestResponses(PREFETCH);
         }

@@ -68,4 +68,11 @@ public record WatchNotification(
                 .map(EtcdError::toStatus)
                 .orElseGet(() -> Status.CANCELLED.withDescription(message));
     }
+
+    /** Whether this is a progress notification for all watches of the stream. */
+    public boolean isProgressOfAll() {
+        return response.filter(sent -> sent.getWatchId() == ResumingWatchStream.ALL_WATCHES)
+                        .isPresent()
+                && !isEnd();
+    }
 }

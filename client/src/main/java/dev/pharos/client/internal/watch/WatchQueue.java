@@ -21,7 +21,7 @@ public final class WatchQueue implements AutoCloseable {
     private final BlockingQueue<WatchNotification> notifications = new LinkedBlockingQueue<>();
 
     public WatchQueue(ClusterChannel channel) {
-        this.stream = new ResumingWatchStream(channel);
+        this.stream = new ResumingWatchStream(channel, false);
     }
 
     /** Starts a watch at the request's start revision, or with the next change if that is 0. */

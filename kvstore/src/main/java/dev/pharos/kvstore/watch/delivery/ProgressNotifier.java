@@ -92,7 +92,6 @@ final class ProgressNotifier {
     void request(WatchStreamState stream) {
         stream.progressAsked = feed.current();
         requested.add(stream);
-        stream.sink.requestDone();
     }
 
     void answerReady() {

@@ -14,6 +14,7 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.raft.check.OwnerThread;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -77,10 +78,24 @@ public final class WatchEngine {
     }
 
     public void requestProgress(WatchStreamState stream) {
+        notifyProgress(stream);
+        if (!stream.closed) {
+            stream.sink.requestDone();
+        }
+    }
+
+    /** Sends a progress notification that the client hasn't requested. */
+    public void notifyProgress(WatchStreamState stream) {
         owner.check();
         if (!stream.closed) {
             progress.request(stream);
         }
+    }
+
+    /** Whether a range with this key is watched. Watches of single keys don't count. */
+    public boolean isWatched(Bytes key) {
+        owner.check();
+        return registry.index.hasRangeWith(key);
     }
 
     /** The connection is ready again. */

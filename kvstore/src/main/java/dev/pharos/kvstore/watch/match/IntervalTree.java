@@ -105,6 +105,16 @@ final class IntervalTree<T extends RangeItem> {
         return child.withUpdatedEnd();
     }
 
+    /** If a range to the left ends after the key but begins after it, too, so do all ranges to the right. */
+    boolean covers(Bytes key) {
+        Node<T> node = root;
+        while (node != null && !node.range.contains(key)) {
+            Node<T> left = node.left;
+            node = left != null && (left.maxEnd == null || left.maxEnd.compareTo(key) > 0) ? left : node.right;
+        }
+        return node != null;
+    }
+
     void remove(T item) {
         root = remove(root, item);
     }

@@ -54,6 +54,11 @@ public final class RangeIndex<T extends RangeItem> {
         ranges.match(key, visitor);
     }
 
+    /** Whether an item that isn't a single key contains this key. */
+    public boolean hasRangeWith(Bytes key) {
+        return ranges.covers(key);
+    }
+
     public boolean isEmpty() {
         return singles.isEmpty() && ranges.isEmpty();
     }

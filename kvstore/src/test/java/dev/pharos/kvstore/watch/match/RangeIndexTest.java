@@ -101,6 +101,9 @@ class RangeIndexTest {
                         .containsExactlyInAnyOrderElementsOf(items.stream()
                                 .filter(item -> item.range().contains(Bytes.fromUtf8(key)))
                                 .toList());
+                assertThat(index.hasRangeWith(Bytes.fromUtf8(key)))
+                        .isEqualTo(matching(key).stream()
+                                .anyMatch(item -> !item.range().isSingle()));
             }
             items.forEach(index::remove);
             assertThat(index.isEmpty()).isTrue();

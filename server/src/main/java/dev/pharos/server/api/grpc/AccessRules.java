@@ -16,6 +16,8 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.Position;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
@@ -60,6 +62,7 @@ final class AccessRules {
         addAuthRules();
         addAdminRules();
         addCoordinationRules();
+        addFollowerRules();
         check(HealthGrpc.getCheckMethod(), AccessRules::checkPublic);
         check(HealthGrpc.getWatchMethod(), AccessRules::checkPublic);
         check(ServerReflectionGrpc.getServerReflectionInfoMethod(), AccessRules::checkPublic);
@@ -197,6 +200,19 @@ final class AccessRules {
         for (var method : List.of(ElectionGrpc.getLeaderMethod(), ElectionGrpc.getObserveMethod())) {
             coordinate(method, (authorizer, request) -> authorizer.require(Access.READ, queueOf(request.getName())));
         }
+    }
+
+    private void addFollowerRules() {
+        check(FollowersGrpc.getFollowMethod(), (authorizer, request) -> {
+            authorizer.requireUser();
+            for (Position position : request.getPositionsList()) {
+                authorizer.require(Access.WRITE, KeyRange.prefix(Bytes.fromByteString(position.getPrefix())));
+            }
+        });
+        read(
+                FollowersGrpc.getIsWatchedMethod(),
+                (authorizer, request) ->
+                        authorizer.require(Access.READ, KeyRange.from(request.getKey(), ByteString.EMPTY)));
     }
 
     private static void checkContender(Authorizer authorizer, ByteString name) {

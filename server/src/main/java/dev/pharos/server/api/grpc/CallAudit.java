@@ -42,6 +42,7 @@ final class CallAudit {
             "permType",
             "ID",
             "lease",
+            "prefix",
             "targetID",
             "memberID",
             "peerURLs",

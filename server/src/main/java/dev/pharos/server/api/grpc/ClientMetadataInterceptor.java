@@ -1,6 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CallHeaders;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Validates the metadata of a call: whether the client requires a leader, and its API version. */
 public final class ClientMetadataInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> API_VERSION = Metadata.Key.of("client-api-version", new RawBytes());
-    static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final BooleanSupplier hasLeader;
 
@@ -41,7 +41,7 @@ public final class ClientMetadataInterceptor implements ServerInterceptor {
     }
 
     static boolean wantsLeader(Metadata headers) {
-        return "true".equals(headers.get(HAS_LEADER));
+        return CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
     }
 
     private static boolean isUtf8(byte[] text) {

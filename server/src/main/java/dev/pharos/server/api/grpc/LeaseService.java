@@ -16,7 +16,10 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 
 /** The gRPC service {@code etcdserverpb.Lease}. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -42,12 +45,27 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> call) {
         GrpcResponder.ignoreCancellation(call);
         LeaseKeepAliveCall keepAlive = new LeaseKeepAliveCall(
-                (ServerCallStreamObserver<LeaseKeepAliveResponse>) call, leases::renew, keepAlives::remove);
+                (ServerCallStreamObserver<LeaseKeepAliveResponse>) call, new StreamRenewals(), keepAlives::remove);
         keepAlives.add(keepAlive);
         if (stopping) {
             keepAlive.stop();
         }
         return keepAlive;
+    }
+
+    /** A stream has one renewal in progress at a time, so one with many leases can't wait for those of others. */
+    private final class StreamRenewals implements LongFunction<CompletionStage<LeaseKeepAliveResponse>> {
+
+        private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+        private long lastRequest = System.nanoTime() - BUSY_NANOS;
+
+        @Override
+        public CompletionStage<LeaseKeepAliveResponse> apply(long id) {
+            long previous = lastRequest;
+            lastRequest = System.nanoTime();
+            return lastRequest - previous < BUSY_NANOS ? leases.renew(id) : leases.renewSoon(id);
+        }
     }
 
     /** Ends all keep-alive streams, which would not end by themselves. */

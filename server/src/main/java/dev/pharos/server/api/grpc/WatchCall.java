@@ -29,12 +29,16 @@ final class WatchCall implements WatchSink {
     private volatile boolean ended;
     private volatile @Nullable WatchStreamHandle stream;
 
+    private volatile Runnable onFinished = () -> {};
+
     WatchCall(ServerCall<WatchRequest, EncodedMessage> call, Supplier<ResponseOrigin> origin) {
         this.call = call;
         this.origin = origin;
     }
 
-    void start(WatchStreamHandle opened) {
+    /** @param afterwards runs when the call has ended */
+    void start(WatchStreamHandle opened, Runnable afterwards) {
+        onFinished = afterwards;
         stream = opened;
         call.sendHeaders(new Metadata());
         call.request(1);
@@ -143,6 +147,7 @@ final class WatchCall implements WatchSink {
 
         private void finish() {
             closeStream();
+            onFinished.run();
         }
     }
 

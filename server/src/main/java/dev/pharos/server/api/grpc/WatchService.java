@@ -2,9 +2,11 @@ package dev.pharos.server.api.grpc;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.kvstore.watch.WatchStreamHandle;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
@@ -23,7 +25,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final WatchHub hub;
     private final Supplier<ResponseOrigin> origin;
 
-    public WatchService(WatchHub hub, Supplier<ResponseOrigin> origin) {
+    private final WatchConfirmations confirmations;
+
+    public WatchService(WatchHub hub, Supplier<ResponseOrigin> origin, WatchConfirmations confirmations) {
+        this.confirmations = confirmations;
         this.hub = hub;
         this.origin = origin;
     }
@@ -52,7 +57,11 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 : LeaderRequirement.NOT_NEEDED;
         WatchCall watch = new WatchCall(call, origin);
         try {
-            watch.start(hub.openStream(watch, new WatchStreamOptions(need, ChargedCall.currentAccount())));
+            WatchStreamHandle stream =
+                    hub.openStream(watch, new WatchStreamOptions(need, ChargedCall.currentAccount()));
+            watch.start(
+                    stream,
+                    CallHeaders.isSet(headers, CallHeaders.CONFIRMATIONS) ? confirmations.add(stream) : () -> {});
         } catch (RequestRejectedException rejectedException) {
             call.close(rejectedException.error().toStatus(), new Metadata());
         }

@@ -1,7 +1,7 @@
 package dev.pharos.server.cluster.peer;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
+import static dev.pharos.server.cluster.peer.PeerApiExchange.message;
+
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.server.network.http.CompleteHttpResponse;
@@ -14,11 +14,11 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
 import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
-import io.netty.buffer.Unpooled;
+import dev.pharos.wire.proto.pharospb.RenewalBatch;
 
 /** Handles lease requests that followers forward to the leader, which alone knows the deadlines. */
 public final class LeaseRequestHandler {
-    private static final String PROTOBUF = "application/protobuf";
+
     private static final String NOT_FOUND = "lease not found";
 
     private final LeaseOperations leases;
@@ -28,18 +28,24 @@ public final class LeaseRequestHandler {
     }
 
     ExchangeListener renew(HttpServerExchange exchange) {
-        return PeerApiExchange.readRequest(exchange, "POST", body -> {
-            try {
-                long id = LeaseKeepAliveRequest.parseFrom(body).getID();
-                Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW.hit();
-                PeerApiExchange.respond(
-                        exchange,
-                        leases.renewAsLeader(id),
-                        ttl -> renewed(id, ttl),
-                        LeaseRequestHandler::toErrorResponse);
-            } catch (InvalidProtocolBufferException malformed) {
-                rejectMalformed(exchange);
-            }
+        return PeerApiExchange.readMessage(exchange, LeaseKeepAliveRequest.parser(), request -> {
+            Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW.hit();
+            PeerApiExchange.respond(
+                    exchange,
+                    leases.renewAsLeader(request.getID()),
+                    ttl -> renewed(request.getID(), ttl),
+                    LeaseRequestHandler::toErrorResponse);
+        });
+    }
+
+    ExchangeListener renewAll(HttpServerExchange exchange) {
+        return PeerApiExchange.readMessage(exchange, RenewalBatch.parser(), request -> {
+            Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW.hit();
+            PeerApiExchange.respond(
+                    exchange,
+                    leases.renewAllAsLeader(request.getValuesList()),
+                    ttls -> message(RenewalBatch.newBuilder().addAllValues(ttls).build()),
+                    LeaseRequestHandler::toErrorResponse);
         });
     }
 
@@ -53,18 +59,13 @@ public final class LeaseRequestHandler {
     }
 
     ExchangeListener timeToLive(HttpServerExchange exchange) {
-        return PeerApiExchange.readRequest(exchange, "POST", body -> {
-            try {
-                var request = LeaseInternalRequest.parseFrom(body).getLeaseTimeToLiveRequest();
-                Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE.hit();
-                PeerApiExchange.respond(
-                        exchange,
-                        leases.timeToLiveAsLeader(request),
-                        LeaseRequestHandler::timeToLive,
-                        LeaseRequestHandler::toErrorResponse);
-            } catch (InvalidProtocolBufferException malformed) {
-                rejectMalformed(exchange);
-            }
+        return PeerApiExchange.readMessage(exchange, LeaseInternalRequest.parser(), request -> {
+            Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE.hit();
+            PeerApiExchange.respond(
+                    exchange,
+                    leases.timeToLiveAsLeader(request.getLeaseTimeToLiveRequest()),
+                    LeaseRequestHandler::timeToLive,
+                    LeaseRequestHandler::toErrorResponse);
         });
     }
 
@@ -75,14 +76,6 @@ public final class LeaseRequestHandler {
         return message(LeaseInternalResponse.newBuilder()
                 .setLeaseTimeToLiveResponse(found.toBuilder().setHeader(ResponseHeader.getDefaultInstance()))
                 .build());
-    }
-
-    private static CompleteHttpResponse message(Message response) {
-        return CompleteHttpResponse.of(200, PROTOBUF, Unpooled.wrappedBuffer(response.toByteArray()));
-    }
-
-    private static void rejectMalformed(HttpServerExchange exchange) {
-        exchange.respond(CompleteHttpResponse.error(400, "error unmarshalling request"));
     }
 
     private static CompleteHttpResponse toErrorResponse(EtcdError error) {

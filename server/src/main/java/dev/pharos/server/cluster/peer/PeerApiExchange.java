@@ -1,5 +1,8 @@
 package dev.pharos.server.cluster.peer;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.CompleteHttpResponse;
@@ -7,6 +10,7 @@ import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import io.netty.buffer.Unpooled;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -43,6 +47,21 @@ final class PeerApiExchange {
         return cause instanceof RequestRejectedException rejectedException
                 ? Optional.of(rejectedException.error())
                 : Optional.empty();
+    }
+
+    /** Reads a POST request with a protobuf message. */
+    static <M> ExchangeListener readMessage(HttpServerExchange exchange, Parser<M> parser, Consumer<M> onMessage) {
+        return readRequest(exchange, "POST", body -> {
+            try {
+                onMessage.accept(parser.parseFrom(body));
+            } catch (InvalidProtocolBufferException malformed) {
+                exchange.respond(CompleteHttpResponse.error(400, "error unmarshalling request"));
+            }
+        });
+    }
+
+    static CompleteHttpResponse message(Message response) {
+        return CompleteHttpResponse.of(200, "application/protobuf", Unpooled.wrappedBuffer(response.toByteArray()));
     }
 
     /** Reads the whole body, or rejects the request at once if its method is wrong. */

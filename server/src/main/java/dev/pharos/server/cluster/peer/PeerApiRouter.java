@@ -1,9 +1,14 @@
 package dev.pharos.server.cluster.peer;
 
+import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
+import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.value.Bytes;
 
 /** Routes the requests of other members to their handlers. */
 public final class PeerApiRouter implements RequestHandler {
@@ -14,11 +19,15 @@ public final class PeerApiRouter implements RequestHandler {
     private final HashKvRequestHandler hashes;
     private final DowngradeRequestHandler downgrades;
 
+    private final WatchHub watches;
+
     public PeerApiRouter(
             PromotionRequestHandler promotions,
             LeaseRequestHandler leases,
             HashKvRequestHandler hashes,
-            DowngradeRequestHandler downgrades) {
+            DowngradeRequestHandler downgrades,
+            WatchHub watches) {
+        this.watches = watches;
         this.promotions = promotions;
         this.leases = leases;
         this.hashes = hashes;
@@ -34,6 +43,8 @@ public final class PeerApiRouter implements RequestHandler {
         return switch (path) {
             case "/leases" -> leases.renew(exchange);
             case "/leases/internal" -> leases.timeToLive(exchange);
+            case PeerClient.RENEWALS_PATH -> leases.renewAll(exchange);
+            case PeerClient.WATCHED_PATH -> isWatched(exchange);
             case "/members/hashkv" -> hashes.hash(exchange);
             case "/downgrade/enabled" -> downgrades.enabled(exchange);
             default -> {
@@ -41,5 +52,18 @@ public final class PeerApiRouter implements RequestHandler {
                 yield ExchangeListener.IGNORING;
             }
         };
+    }
+
+    private ExchangeListener isWatched(HttpServerExchange exchange) {
+        return PeerApiExchange.readMessage(
+                exchange,
+                IsWatchedRequest.parser(),
+                request -> PeerApiExchange.respond(
+                        exchange,
+                        watches.isWatched(Bytes.fromByteString(request.getKey())),
+                        isWatched -> PeerApiExchange.message(IsWatchedResponse.newBuilder()
+                                .setWatched(isWatched)
+                                .build()),
+                        error -> PeerApiExchange.internalError()));
     }
 }

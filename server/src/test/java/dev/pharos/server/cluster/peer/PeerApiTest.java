@@ -74,6 +74,7 @@ class PeerApiTest {
                 .getID();
 
         assertThat(client.renew(self, id).get().getTTL()).isEqualTo(100);
+        assertThat(client.renewAll(self, List.of(4711L, id)).get()).containsExactly(0L, 100L);
         var response = client.timeToLive(self, question(id)).get();
         assertThat(response.getGrantedTTL()).isEqualTo(100);
         assertThat(response.getTTL()).isBetween(90L, 100L);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -23,7 +24,7 @@ public final class PharosEndpoint {
     private final ObjectProvider<DiscoveryClient> discovery;
     private final ObjectProvider<PharosServiceRegistry> registry;
     private final ObjectProvider<ConfigCache> config;
-    private final Leaderships leaderships;
+    private final Supplier<Leaderships> leaderships;
 
     /**
      * The response.
@@ -67,7 +68,7 @@ public final class PharosEndpoint {
             ObjectProvider<DiscoveryClient> discovery,
             ObjectProvider<PharosServiceRegistry> registry,
             ObjectProvider<ConfigCache> config,
-            Leaderships leaderships) {
+            Supplier<Leaderships> leaderships) {
         this.discovery = discovery;
         this.registry = registry;
         this.config = config;
@@ -88,7 +89,7 @@ public final class PharosEndpoint {
                         .toList(),
                 services,
                 config.stream().findFirst().map(ConfigCache::revisions).orElse(Map.of()),
-                leaderships.states());
+                leaderships.get().states());
     }
 
     private static OwnInstance describe(Registration registration) {

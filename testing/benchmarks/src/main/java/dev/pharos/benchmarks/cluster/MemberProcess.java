@@ -75,6 +75,11 @@ public final class MemberProcess {
                 .orElse(0.0);
     }
 
+    /** The resident memory of the running member. */
+    public double residentMegabytes() {
+        return ProcessUsage.of(process.orElseThrow().pid()).residentMegabytes();
+    }
+
     /** The status of the member, or empty if it doesn't respond. */
     Optional<StatusResponse> status() throws InterruptedException {
         if (process.isEmpty() || !process.get().isAlive()) {

@@ -67,7 +67,7 @@ public final class ProcessCluster implements AutoCloseable {
         return nodes;
     }
 
-    double cpuSeconds() {
+    public double cpuSeconds() {
         return nodes.stream().mapToDouble(MemberProcess::cpuSeconds).sum();
     }
 

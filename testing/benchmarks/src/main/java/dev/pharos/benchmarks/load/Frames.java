@@ -3,6 +3,7 @@ package dev.pharos.benchmarks.load;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /** Encodes HTTP/2 frames, as far as a client with small requests needs them. Headers are never indexed. */
 final class Frames {
@@ -46,8 +47,8 @@ final class Frames {
         return out.toByteArray();
     }
 
-    /** A gRPC call with its first message. */
-    static byte[] call(int stream, String method, String authority, byte[] message, int dataFlags) {
+    /** The start of a gRPC call. */
+    static byte[] headers(int stream, String method, String authority, Map<String, String> metadata) {
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
         headers.write(POST);
         headers.write(HTTP);
@@ -60,15 +61,22 @@ final class Frames {
         headers.write(NEW_NAME);
         string(headers, "te");
         string(headers, "trailers");
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(frame(HEADERS, END_HEADERS, stream, headers.toByteArray()));
+        metadata.forEach((name, value) -> {
+            headers.write(NEW_NAME);
+            string(headers, name);
+            string(headers, value);
+        });
+        return frame(HEADERS, END_HEADERS, stream, headers.toByteArray());
+    }
+
+    /** A message that fits into one frame. */
+    static byte[] message(int stream, byte[] message, int flags) {
         byte[] framed = ByteBuffer.allocate(1 + Integer.BYTES + message.length)
                 .put((byte) 0)
                 .putInt(message.length)
                 .put(message)
                 .array();
-        out.writeBytes(frame(DATA, dataFlags, stream, framed));
-        return out.toByteArray();
+        return frame(DATA, flags, stream, framed);
     }
 
     static byte[] frame(int type, int flags, int stream, byte[] payload) {

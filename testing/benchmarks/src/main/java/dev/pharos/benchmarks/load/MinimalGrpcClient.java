@@ -3,28 +3,29 @@ package dev.pharos.benchmarks.load;
 import io.grpc.MethodDescriptor;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A minimal gRPC client on one connection, which the first call opens. Each message of a response counts as a success.
- * Trailers are not read, so a response that ends without enough messages counts as an unknown error. Calls send so
+ * A minimal gRPC client on one connection, which the first call opens. Trailers are not read, so a
+ * response that ends without enough messages counts as an unknown error. Calls send so
  * little that they don't need flow control. Owned by the thread of the {@link TcpClientLoop}.
  */
-final class MinimalGrpcClient implements TcpClientLoop.Receiver {
+public final class MinimalGrpcClient implements TcpClientLoop.Receiver {
     private static final byte[] NOTHING = {};
     private static final byte[] SETTINGS_ACK = Frames.frame(Frames.SETTINGS, Frames.ACK, 0, NOTHING);
 
     private final TcpClientLoop loop;
-    private final String authority;
-    private final Map<Integer, Consumer<Boolean>> open = new HashMap<>();
+    private final Endpoint endpoint;
+    private final Map<Integer, Call> open = new HashMap<>();
     private TcpClientLoop.@Nullable Link link;
     private int nextStream = 1;
 
-    MinimalGrpcClient(TcpClientLoop loop, Endpoint endpoint) {
+    public MinimalGrpcClient(TcpClientLoop loop, Endpoint endpoint) {
         this.loop = loop;
-        this.authority = endpoint.toString();
+        this.endpoint = endpoint;
     }
 
     /**
@@ -33,18 +34,79 @@ final class MinimalGrpcClient implements TcpClientLoop.Receiver {
      * @param listener receives true for each message of the response and false at the end
      */
     void call(MethodDescriptor<?, ?> method, byte[] message, Consumer<Boolean> listener) {
-        int stream = nextStream;
+        open(method, Map.of(), response -> listener.accept(true), () -> listener.accept(false))
+                .send(message);
+    }
+
+    /** Starts a call. A response is valid only until its consumer returns. */
+    public Call open(
+            MethodDescriptor<?, ?> method,
+            Map<String, String> metadata,
+            Consumer<ByteBuffer> onResponse,
+            Runnable onEnd) {
+        Call call = new Call(nextStream, method.getType() == MethodDescriptor.MethodType.UNARY, onResponse, onEnd);
         nextStream += 2;
-        open.put(stream, listener);
-        boolean single = method.getType() == MethodDescriptor.MethodType.UNARY;
-        link().send(Frames.call(
-                stream, method.getFullMethodName(), authority, message, single ? Frames.END_STREAM : 0));
+        open.put(call.stream, call);
+        link().send(Frames.headers(call.stream, method.getFullMethodName(), endpoint.toString(), metadata));
+        return call;
+    }
+
+    /** Closes the connection. The calls aren't told. */
+    public void close() {
+        open.clear();
+        if (link != null) {
+            link.close();
+        }
+    }
+
+    /** An open call. */
+    public final class Call {
+
+        private static final int PREFIX_BYTES = 5;
+
+        private final int stream;
+
+        private final boolean isUnary;
+
+        private final Consumer<ByteBuffer> onResponse;
+
+        private final Runnable onEnd;
+
+        private byte[] incomplete = NOTHING;
+
+        private Call(int stream, boolean isUnary, Consumer<ByteBuffer> onResponse, Runnable onEnd) {
+            this.stream = stream;
+            this.isUnary = isUnary;
+            this.onResponse = onResponse;
+            this.onEnd = onEnd;
+        }
+
+        public void send(byte[] message) {
+            link().send(Frames.message(stream, message, isUnary ? Frames.END_STREAM : 0));
+        }
+
+        private void received(byte[] payload) {
+            ByteBuffer bytes = incomplete.length == 0
+                    ? ByteBuffer.wrap(payload)
+                    : ByteBuffer.allocate(incomplete.length + payload.length)
+                            .put(incomplete)
+                            .put(payload)
+                            .flip();
+            while (bytes.remaining() >= PREFIX_BYTES
+                    && bytes.remaining() - PREFIX_BYTES >= bytes.getInt(bytes.position() + 1)) {
+                int length = bytes.getInt(bytes.position() + 1);
+                onResponse.accept(bytes.slice(bytes.position() + PREFIX_BYTES, length));
+                bytes.position(bytes.position() + PREFIX_BYTES + length);
+            }
+            incomplete = new byte[bytes.remaining()];
+            bytes.get(incomplete);
+        }
     }
 
     private TcpClientLoop.Link link() {
         TcpClientLoop.Link known = link;
         if (known == null) {
-            known = loop.connect(this);
+            known = loop.connect(endpoint, this);
             known.send(Frames.opening());
             link = known;
         }
@@ -94,25 +156,24 @@ final class MinimalGrpcClient implements TcpClientLoop.Receiver {
         }
     }
 
-    /** Responses are small: each message comes in one frame, possibly with others for the same listener. */
     private void message(int stream, byte[] payload) {
-        Consumer<Boolean> listener = open.get(stream);
-        if (listener != null && payload.length > 0) {
-            listener.accept(true);
+        Call call = open.get(stream);
+        if (call != null) {
+            call.received(payload);
         }
     }
 
     private void onStreamEnded(int stream) {
-        Consumer<Boolean> listener = open.remove(stream);
-        if (listener != null) {
-            listener.accept(false);
+        Call call = open.remove(stream);
+        if (call != null) {
+            call.onEnd.run();
         }
     }
 
     @Override
     public void ended() {
-        Map<Integer, Consumer<Boolean>> left = new HashMap<>(open);
+        List<Call> left = List.copyOf(open.values());
         open.clear();
-        left.values().forEach(listener -> listener.accept(false));
+        left.forEach(call -> call.onEnd.run());
     }
 }

@@ -9,25 +9,35 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Non-blocking TCP connections on one thread, which owns them and runs their receivers. Opening a connection takes some
  * tens of microseconds; with grpc-java it takes some hundreds, which would distort measurements that open hundreds of
  * connections at once.
  */
-final class TcpClientLoop implements AutoCloseable {
+public final class TcpClientLoop implements AutoCloseable {
     private static final int INPUT_BYTES = 1 << 18;
 
-    private final InetSocketAddress address;
+    private final Endpoint endpoint;
     private final Selector selector;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ByteBuffer input = ByteBuffer.allocateDirect(INPUT_BYTES);
+    private final Queue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::due));
+
+    /** Links with output. All that a turn of the loop sends on a link leaves together, as with Netty. */
+    private final Queue<Link> unflushed = new ArrayDeque<>();
+
     private volatile boolean closed;
 
-    TcpClientLoop(Endpoint endpoint) {
-        this.address = new InetSocketAddress(endpoint.host(), endpoint.port());
+    private record Timer(long due, Runnable task) {}
+
+    public TcpClientLoop(Endpoint endpoint) {
+        this.endpoint = endpoint;
         try {
             this.selector = Selector.open();
         } catch (IOException failure) {
@@ -47,25 +57,55 @@ final class TcpClientLoop implements AutoCloseable {
     }
 
     /** Runs the task on the thread of this object. */
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         tasks.add(task);
         selector.wakeup();
     }
 
-    /** Opens a connection. Call it only on the thread of this object. */
+    /** Runs a task later. Call it only on the thread of this object, like the next methods. */
+    public void schedule(long delayMillis, Runnable task) {
+        timers.add(new Timer(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis), task));
+    }
+
     Link connect(Receiver receiver) {
+        return connect(endpoint, receiver);
+    }
+
+    Link connect(Endpoint server, Receiver receiver) {
         Link link = new Link(receiver);
-        link.open();
+        link.open(new InetSocketAddress(server.host(), server.port()));
         return link;
+    }
+
+    private void runTasks() {
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+        }
+        long now = System.nanoTime();
+        while (!timers.isEmpty() && timers.element().due() <= now) {
+            timers.remove().task().run();
+        }
+        flushAll();
+    }
+
+    private void flushAll() {
+        for (Link link = unflushed.poll(); link != null; link = unflushed.poll()) {
+            link.flushIfConnected();
+        }
     }
 
     private void run() {
         try (Selector all = selector) {
             while (!closed) {
-                all.select(key -> ((Link) key.attachment()).ready(key));
-                for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-                    task.run();
-                }
+                long wait =
+                        timers.isEmpty() ? 0 : Math.max(1, (timers.element().due() - System.nanoTime()) / 1_000_000);
+                all.select(
+                        key -> {
+                            ((Link) key.attachment()).ready(key);
+                            flushAll();
+                        },
+                        wait);
+                runTasks();
             }
             for (SelectionKey key : all.keys()) {
                 key.channel().close();
@@ -97,7 +137,7 @@ final class TcpClientLoop implements AutoCloseable {
             }
         }
 
-        private void open() {
+        private void open(InetSocketAddress address) {
             try {
                 channel.configureBlocking(false);
                 channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -109,7 +149,13 @@ final class TcpClientLoop implements AutoCloseable {
         }
 
         void send(byte[] bytes) {
+            if (output.isEmpty()) {
+                unflushed.add(this);
+            }
             output.add(ByteBuffer.wrap(bytes));
+        }
+
+        private void flushIfConnected() {
             if (channel.isConnected()) {
                 try {
                     flush();
@@ -120,13 +166,16 @@ final class TcpClientLoop implements AutoCloseable {
         }
 
         private void ready(SelectionKey key) {
+            if (!key.isValid()) {
+                return;
+            }
             try {
                 if (key.isConnectable() && channel.finishConnect()) {
                     flush();
                 } else if (key.isWritable()) {
                     flush();
                 }
-                if (key.isReadable()) {
+                if (key.isValid() && key.isReadable()) {
                     read();
                 }
             } catch (IOException broken) {
@@ -135,12 +184,8 @@ final class TcpClientLoop implements AutoCloseable {
         }
 
         private void flush() throws IOException {
-            while (!output.isEmpty()
-                    && (channel.write(output.element()) > 0 || !output.element().hasRemaining())) {
-                if (!output.element().hasRemaining()) {
-                    output.remove();
-                }
-            }
+            channel.write(output.toArray(ByteBuffer[]::new));
+            output.removeIf(buffer -> !buffer.hasRemaining());
             channel.keyFor(selector).interestOps(SelectionKey.OP_READ | (output.isEmpty() ? 0 : SelectionKey.OP_WRITE));
         }
 

@@ -20,6 +20,9 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.leasepb.LeaseInternalRequest;
 import dev.pharos.wire.proto.leasepb.LeaseInternalResponse;
+import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
+import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.proto.pharospb.RenewalBatch;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,8 +46,12 @@ import java.util.function.Function;
  * member rejected the request, and with {@link PeerUnreachableException} if none responded. Thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
-    /** Where a member serves its report for the console. etcd has no such path. */
+    /** Where a member serves its report for the console. etcd lacks this path and the next two. */
     public static final String REPORT_PATH = "/members/report";
+
+    public static final String WATCHED_PATH = "/members/watched";
+
+    public static final String RENEWALS_PATH = "/members/renewals";
 
     private static final String PROTOBUF = "application/protobuf";
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
@@ -133,6 +140,24 @@ public final class PeerClient implements AutoCloseable {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         return tryInTurn(leader.peerUrls(), url -> post(url + "/leases", request, LeaseKeepAliveResponse.parser()));
+    }
+
+    /** Asks the leader to renew several leases, and returns a result for each. */
+    public CompletableFuture<List<Long>> renewAll(ClusterMember leader, List<Long> leases) {
+        RenewalBatch request = RenewalBatch.newBuilder().addAllValues(leases).build();
+        return tryInTurn(leader.peerUrls(), url -> post(url + RENEWALS_PATH, request, RenewalBatch.parser()))
+                .thenApply(response -> {
+                    if (response.getValuesCount() != leases.size()) {
+                        throw new PeerUnreachableException("the response is for another number of leases");
+                    }
+                    return response.getValuesList();
+                });
+    }
+
+    /** Asks a member whether one of its clients watches a range with a key. */
+    public CompletableFuture<Boolean> isWatched(ClusterMember member, IsWatchedRequest request) {
+        return tryInTurn(member.peerUrls(), url -> post(url + WATCHED_PATH, request, IsWatchedResponse.parser()))
+                .thenApply(IsWatchedResponse::getWatched);
     }
 
     /** Asks the leader for the remaining TTL of a lease. */

@@ -1,0 +1,402 @@
+package dev.pharos.agent.dns;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.discovery.catalog.CatalogUpdate;
+import dev.pharos.discovery.catalog.SelfPreservationOptions;
+import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which services of a registry the agent follows: all while the registry is small, and otherwise those that were
+ * asked for. So what an agent costs doesn't grow with the fleet. The copies are on disk, too.
+ *
+ * <p>Thread-safe. Catalogs are opened and closed one at a time, on callback threads.
+ */
+// The ignored futures are the last stages of their chains.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class FollowedServices implements AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(FollowedServices.class.getName());
+
+    private static final int MAX_SERVICES = 1000;
+
+    private static final Duration MAX_UNUSED = Duration.ofDays(1);
+
+    private static final int MAX_SEARCHED_NAMES = 10_000;
+
+    private static final int MAX_SEARCHES = 64;
+
+    /** How long a question waits for a service. Resolvers ask again after two seconds at the earliest. */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(1500);
+
+    /** For how long a name counts as unknown without another search. */
+    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
+
+    private static final String FILE_SUFFIX = ".service";
+
+    private static final CompletableFuture<Void> LOADED = CompletableFuture.completedFuture(null);
+
+    private final Client client;
+
+    private final Options options;
+
+    private final Executor serial;
+
+    private final BiConsumer<String, Optional<ServiceSnapshot>> listener;
+
+    private final Cache<String, Copy> single;
+
+    private final Cache<String, Search> searches = Caffeine.newBuilder()
+            .maximumSize(MAX_SEARCHED_NAMES)
+            .executor(Runnable::run)
+            .build();
+
+    private final Semaphore searchPermits = new Semaphore(MAX_SEARCHES);
+
+    /** The copy of all services. At most one of this and the next field is set. */
+    private volatile @Nullable Copy whole;
+
+    /** Has no keys. Its age says whether the registry answers, and its file that services are followed one by one. */
+    private volatile @Nullable PrefixCache pulse;
+
+    /** Whether the registry is known to be too large for a copy, from now or from an earlier run. */
+    private volatile boolean isOnDemand;
+
+    private volatile boolean isClosed;
+
+    /**
+     * Where the services come from, and where their copies go.
+     *
+     * @param file has the copy of all services. A folder beside it has those of single ones
+     * @param maxCopiedKeys the size of the largest registry that is copied as a whole
+     */
+    public record Options(String datacenter, DiscoveryKeys keys, Path file, int maxCopiedKeys) {
+
+        private Path folder() {
+            return file.resolveSibling(file.getFileName() + ".d");
+        }
+
+        private Path pulseFile() {
+            return folder().resolve("registry");
+        }
+    }
+
+    /**
+     * The latest search for a name that isn't followed.
+     *
+     * @param absentAt when the name was last known to be unknown, by {@link System#nanoTime}
+     */
+    private record Search(long startedAt, CompletableFuture<Void> done, OptionalLong absentAt) {}
+
+    /** @param listener gets each change of a service, one at a time; empty if it is gone or no longer followed */
+    FollowedServices(Client client, Options options, BiConsumer<String, Optional<ServiceSnapshot>> listener)
+            throws IOException {
+        this.client = client;
+        this.options = options;
+        this.listener = listener;
+        this.serial = client.dispatcher().serialExecutor();
+        this.single = Caffeine.newBuilder()
+                .maximumSize(MAX_SERVICES)
+                .expireAfterAccess(MAX_UNUSED)
+                .executor(serial)
+                .<String, Copy>removalListener(
+                        (name, copy, cause) -> requireNonNull(copy).discard())
+                .build();
+        Files.createDirectories(options.folder());
+        if (options.maxCopiedKeys() == Integer.MAX_VALUE
+                || (options.maxCopiedKeys() > 0 && Files.exists(options.file()))) {
+            copyAll();
+        } else {
+            isOnDemand = options.maxCopiedKeys() == 0 || Files.exists(options.pulseFile());
+            savedServices().forEach(this::follow);
+            openPulse().ready().thenRun(this::measure);
+        }
+    }
+
+    private List<String> savedServices() throws IOException {
+        try (Stream<Path> files = Files.list(options.folder())) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(FILE_SUFFIX))
+                    .map(name -> URLDecoder.decode(name.substring(0, name.length() - FILE_SUFFIX.length()), UTF_8))
+                    .toList();
+        }
+    }
+
+    /** No service has an empty name. */
+    private PrefixCache openPulse() {
+        PrefixCache opened = PrefixCache.open(client, options.keys().rootPrefix() + "/", options.pulseFile());
+        pulse = opened;
+        return opened;
+    }
+
+    private void measure() {
+        client.kv()
+                .async()
+                .get(Get.prefix(options.keys().rootPrefix()).countOnly())
+                .whenCompleteAsync(
+                        (found, failure) -> {
+                            if (isClosed) {
+                                return;
+                            }
+                            if (failure != null) {
+                                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, serial)
+                                        .execute(this::measure);
+                            } else if (found.count() <= options.maxCopiedKeys() && options.maxCopiedKeys() > 0) {
+                                stopFollowingOnDemand();
+                            } else {
+                                followOnDemand(found.count());
+                            }
+                        },
+                        serial);
+    }
+
+    private void stopFollowingOnDemand() {
+        isOnDemand = false;
+        single.asMap().values().forEach(Copy::discard);
+        single.invalidateAll();
+        PrefixCache previous = requireNonNull(pulse);
+        pulse = null;
+        previous.close();
+        copyAll();
+    }
+
+    private void copyAll() {
+        delete(options.pulseFile());
+        Copy copy = new Copy(options.keys().rootPrefix(), options.file());
+        whole = copy;
+        copy.catalog
+                .ready()
+                .thenAccept(services -> LOG.log(
+                        System.Logger.Level.INFO,
+                        "the registry of {0} has answered; services: {1}",
+                        options.datacenter(),
+                        services.size()));
+        copy.catalog.addListener(update -> serial.execute(() -> {
+            int keys = copy.catalog.rawSnapshot().size();
+            if (keys > options.maxCopiedKeys() && whole == copy && copy.catalog.isReady() && !isClosed) {
+                openPulse();
+                followOnDemand(keys);
+                whole = null;
+                copy.discard();
+            }
+        }));
+    }
+
+    private void followOnDemand(long keys) {
+        isOnDemand = true;
+        LOG.log(
+                System.Logger.Level.INFO,
+                "the registry of {0} has {1} keys, and --copy-up-to is {2}; following the services that are asked for",
+                options.datacenter(),
+                keys,
+                options.maxCopiedKeys());
+    }
+
+    private Copy follow(String name) {
+        return single.get(
+                name,
+                absent -> new Copy(
+                        options.keys().servicePrefix(name),
+                        options.folder().resolve(URLEncoder.encode(name, UTF_8) + FILE_SUFFIX)));
+    }
+
+    /** Whether a name that the listener doesn't know may still be in the registry. */
+    boolean isOnDemand() {
+        return isOnDemand;
+    }
+
+    /**
+     * Starts to follow those of these services that exist. Doesn't block. The future completes when the listener has them,
+     * or after a timeout. Once one of them is followed, it doesn't wait for names that were searched before.
+     */
+    CompletableFuture<Void> load(Collection<String> names) {
+        boolean hasAny = names.stream().anyMatch(name -> single.getIfPresent(name) != null);
+        List<CompletableFuture<Void>> waits = new ArrayList<>();
+        for (String name : names) {
+            Search previous = searches.getIfPresent(name);
+            Copy copy = single.getIfPresent(name);
+            if (copy != null) {
+                waits.add(previous == null || copy.filled.isDone() ? LOADED : previous.done());
+            } else if (previous == null || !hasAny) {
+                waits.add(search(name, previous));
+            } else {
+                search(name, previous);
+            }
+        }
+        return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> search(String name, @Nullable Search previous) {
+        long now = System.nanoTime();
+        if (previous != null && (!previous.done().isDone() || now - previous.startedAt() < SEARCH_INTERVAL.toNanos())) {
+            return previous.done();
+        }
+        if (!searchPermits.tryAcquire()) {
+            return LOADED;
+        }
+        CompletableFuture<Void> done =
+                new CompletableFuture<Void>().completeOnTimeout(null, SEARCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        searches.put(name, new Search(now, done, previous == null ? OptionalLong.empty() : previous.absentAt()));
+        client.kv()
+                .async()
+                .withTimeout(SEARCH_TIMEOUT)
+                .get(Get.prefix(options.keys().servicePrefix(name)).countOnly())
+                .thenComposeAsync(
+                        found -> onFound(name, found.count(), new Search(now, done, OptionalLong.of(now))), serial)
+                .whenComplete((loaded, failure) -> done.complete(null));
+        done.thenRun(searchPermits::release);
+        return done;
+    }
+
+    private CompletableFuture<Void> onFound(String name, long keys, Search absence) {
+        if (keys == 0) {
+            searches.put(name, absence);
+        }
+        return keys > 0 && isOnDemand && !isClosed ? follow(name).filled : LOADED;
+    }
+
+    /** Returns how old the knowledge of these services may be; that of the followed ones, if there are any. */
+    Duration age(Collection<String> names) {
+        Duration followed = null;
+        Duration absent = Duration.ZERO;
+        for (String name : names) {
+            Copy copy = single.getIfPresent(name);
+            Search search = searches.getIfPresent(name);
+            if (copy != null) {
+                followed = max(copy.age(), followed == null ? Duration.ZERO : followed);
+            } else if (search != null && search.absentAt().isPresent()) {
+                absent = max(
+                        absent,
+                        Duration.ofNanos(System.nanoTime() - search.absentAt().getAsLong()));
+            } else {
+                absent = DnsZone.NEVER_FILLED;
+            }
+        }
+        return followed != null ? followed : absent;
+    }
+
+    private static Duration max(Duration one, Duration other) {
+        return one.compareTo(other) >= 0 ? one : other;
+    }
+
+    /** Returns how long ago the registry has answered. */
+    public Duration age() {
+        Copy all = whole;
+        PrefixCache own = pulse;
+        if (all != null) {
+            return all.age();
+        }
+        return own != null && isOnDemand ? own.age() : DnsZone.NEVER_FILLED;
+    }
+
+    /** Returns why the registry refuses the agent; empty if it doesn't. */
+    public Optional<String> refusal() {
+        return catalog()
+                .flatMap(ServiceCatalog::refusal)
+                .or(() -> Optional.ofNullable(pulse).flatMap(PrefixCache::refusal));
+    }
+
+    /** Returns the catalog of all services, while the whole registry is copied. */
+    public Optional<ServiceCatalog> catalog() {
+        return Optional.ofNullable(whole).map(copy -> copy.catalog);
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException failure) {
+            LOG.log(System.Logger.Level.WARNING, "can''t delete an old copy: {0}", failure.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        Runnable closeAll = () -> {
+            catalog().ifPresent(ServiceCatalog::close);
+            Optional.ofNullable(pulse).ifPresent(PrefixCache::close);
+            single.asMap().values().forEach(copy -> copy.catalog.close());
+        };
+        isClosed = true;
+        CompletableFuture.runAsync(closeAll, serial).join();
+    }
+
+    /** A catalog that feeds the listener. */
+    private final class Copy {
+
+        final ServiceCatalog catalog;
+
+        /** Completes when the listener has got the services, from the registry or from the file. */
+        final CompletableFuture<Void> filled = new CompletableFuture<>();
+
+        private final Path file;
+
+        private Set<String> names = Set.of();
+
+        private boolean isDiscarded;
+
+        Copy(String prefix, Path file) {
+            this.file = file;
+            this.catalog = ServiceCatalog.open(
+                    client, options.keys(), prefix, SelfPreservationOptions.defaults(), Optional.of(file));
+            catalog.addListener(update -> serial.execute(() -> onUpdate(update)));
+            // An empty registry causes no update. A full one must not count as filled before its services are here.
+            catalog.ready().thenAccept(first -> {
+                if (first.isEmpty()) {
+                    filled.complete(null);
+                }
+            });
+        }
+
+        private void onUpdate(CatalogUpdate update) {
+            if (!isDiscarded && !isClosed) {
+                names = update.after().keySet();
+                update.changed()
+                        .forEach(name -> listener.accept(
+                                name, Optional.ofNullable(update.after().get(name))));
+                if (!names.isEmpty()) {
+                    filled.complete(null);
+                }
+            }
+        }
+
+        Duration age() {
+            return filled.isDone() ? catalog.age() : DnsZone.NEVER_FILLED;
+        }
+
+        void discard() {
+            if (!isDiscarded && !isClosed) {
+                isDiscarded = true;
+                catalog.close();
+                names.forEach(name -> listener.accept(name, Optional.empty()));
+                delete(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,347 @@
+package dev.pharos.discovery.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.channel.ClusterChannel;
+import dev.pharos.client.internal.channel.LeaderRequirement;
+import dev.pharos.client.internal.channel.RequestStream;
+import dev.pharos.client.internal.channel.StreamListener;
+import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.client.lease.LeaseLossReason;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.recipes.session.PersistentKey;
+import dev.pharos.recipes.session.SessionListener;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.wire.proto.pharospb.FollowRequest;
+import dev.pharos.wire.proto.pharospb.FollowResponse;
+import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.Position;
+import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the registry how far this program has followed its services, so that draining instances see when nobody calls
+ * them any more, and operators see where self-preservation keeps instances.
+ *
+ * <p>It tells its member, which writes one acknowledgement for all its followers ({@code pharospb.Followers}). If the
+ * member refuses that, as etcd and the agent do, it writes a key of its own for each service.
+ *
+ * <p>Thread-safe. The fields belong to the client's event loop.
+ */
+// The ignored futures belong to scheduled tasks and to the last stages of chains.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ConsumerAcks implements AutoCloseable {
+
+    private static final Duration OWN_TTL = Duration.ofSeconds(10);
+
+    /** A dead follower delays drains for its TTL, so a longer lease isn't shared. */
+    private static final Duration MAX_TTL = Duration.ofSeconds(30);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final long RETRY_MILLIS = 200;
+
+    private static final long RETRY_AFTER_REFUSAL_MILLIS = 60_000;
+
+    /** No key of an instance is empty. */
+    private static final String NO_KEY = "";
+
+    private final Client client;
+
+    private final ClusterChannel channel;
+
+    private final SharedSessions sessions;
+
+    private final long id = UUID.randomUUID().getLeastSignificantBits();
+
+    /** By the prefix of the service's acknowledgements, like the next two. */
+    private final Map<String, ConsumerAck> acks = new HashMap<>();
+
+    private final Set<String> unsent = new HashSet<>();
+
+    private final Map<String, PersistentKey> keys = new HashMap<>();
+
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Null until the first service is followed. */
+    private SharedSessions.@Nullable Use use;
+
+    private Subscription leaseSubscription = () -> {};
+
+    /** 0 while there is none. */
+    private long lease;
+
+    private @Nullable Reports stream;
+
+    private boolean writesKeys;
+
+    private boolean isPaused;
+
+    private volatile boolean isClosed;
+
+    public ConsumerAcks(Client client, SharedSessions sessions) {
+        this.client = client;
+        this.channel = client.rpc().channel();
+        this.sessions = sessions;
+        this.writesKeys = !channel.mayUseOwnCalls();
+    }
+
+    /** Starts to follow a service, or replaces the acknowledgement. */
+    public void set(String prefix, ConsumerAck ack) {
+        execute(() -> {
+            acks.put(prefix, ack);
+            if (use == null) {
+                chooseSession();
+            }
+            onChanged(prefix);
+        });
+    }
+
+    /** Acknowledges a change if an instance has started to drain, or self-preservation has started or ended. */
+    public void onChange(String prefix, ServiceSnapshot before, ServiceSnapshot after) {
+        if (!before.draining().containsAll(after.draining())
+                || before.preserved().isEmpty() != after.preserved().isEmpty()) {
+            execute(() -> {
+                if (acks.replace(
+                                prefix,
+                                ConsumerAck.of(
+                                        after.revision(), !after.preserved().isEmpty()))
+                        != null) {
+                    onChanged(prefix);
+                }
+            });
+        }
+    }
+
+    public void remove(String prefix) {
+        execute(() -> {
+            acks.remove(prefix);
+            onChanged(prefix);
+        });
+    }
+
+    /** Moves to the session of a registration, if that saves a lease. */
+    public void onRegistered() {
+        execute(() -> {
+            if (use != null) {
+                chooseSession();
+            }
+        });
+    }
+
+    private void execute(Runnable task) {
+        try {
+            channel.eventLoop().execute(() -> {
+                if (!isClosed) {
+                    task.run();
+                }
+            });
+        } catch (RejectedExecutionException clientClosed) {
+            closed.complete(null);
+        }
+    }
+
+    private void chooseSession() {
+        SharedSessions.Use previous = use;
+        Duration ttl = sessions.shortestTtlWithout(NO_KEY)
+                .filter(shortest -> shortest.compareTo(MAX_TTL) <= 0)
+                .orElse(previous == null ? OWN_TTL : previous.session().ttl());
+        if (previous != null && previous.session().ttl().equals(ttl)) {
+            return;
+        }
+        SharedSessions.Use next = sessions.use(ttl, NO_KEY);
+        use = next;
+        leaseSubscription.close();
+        leaseSubscription = next.session().addListener(new SessionListener() {
+            @Override
+            public void onLeaseGranted(KeepAliveLease granted) {
+                execute(() -> {
+                    if (use == next) {
+                        lease = granted.id();
+                        send();
+                    }
+                });
+            }
+
+            @Override
+            public void onLeaseLost(KeepAliveLease lost, LeaseLossReason reason) {
+                execute(() -> lease = lease == lost.id() ? 0 : lease);
+            }
+        });
+        if (previous != null) {
+            replaceKeys(previous, next);
+        }
+    }
+
+    /** The previous session stays until the next one has taken over, so that this program never seems to be gone. */
+    private void replaceKeys(SharedSessions.Use previous, SharedSessions.Use next) {
+        List<PersistentKey> previousKeys = List.copyOf(keys.values());
+        keys.clear();
+        acks.keySet().forEach(this::writeKey);
+        Stream<CompletableFuture<?>> steps = Stream.concat(
+                Stream.of(next.session().leaseAsync()), keys.values().stream().map(PersistentKey::whenPresent));
+        CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new)).whenComplete((done, failure) -> {
+            // A key completes its future under its monitor.
+            client.dispatcher().serialExecutor().execute(() -> end(previous, previousKeys));
+        });
+    }
+
+    /** Keys have random names, so the session can be used again at once. */
+    private static void end(SharedSessions.Use used, Collection<PersistentKey> itsKeys) {
+        itsKeys.forEach(PersistentKey::retire);
+        used.end(CompletableFuture.completedFuture(null));
+    }
+
+    private void onChanged(String prefix) {
+        writeKey(prefix);
+        if (stream != null) {
+            unsent.add(prefix);
+        }
+        send();
+    }
+
+    private void writeKey(String prefix) {
+        ConsumerAck ack = writesKeys ? acks.get(prefix) : null;
+        PersistentKey key = keys.get(prefix);
+        if (ack == null) {
+            Optional.ofNullable(keys.remove(prefix)).ifPresent(PersistentKey::retire);
+        } else if (key != null) {
+            key.update(ack.encode());
+        } else {
+            keys.put(
+                    prefix,
+                    PersistentKey.start(requireNonNull(use).session(), prefix + UUID.randomUUID(), ack.encode()));
+        }
+    }
+
+    private void setWritesKeys(boolean isOn) {
+        if (writesKeys != isOn) {
+            writesKeys = isOn;
+            acks.keySet().forEach(this::writeKey);
+        }
+    }
+
+    private void send() {
+        if (stream == null && lease != 0 && !isPaused && channel.mayUseOwnCalls()) {
+            unsent.addAll(acks.keySet());
+            stream = new Reports();
+        }
+        if (stream != null) {
+            stream.sendUnsent();
+        }
+    }
+
+    /** One stream, with one unanswered request at most. */
+    private final class Reports implements StreamListener<FollowResponse> {
+
+        private final RequestStream<FollowRequest> requests =
+                channel.open(FollowersGrpc.getFollowMethod(), this, LeaderRequirement.REQUIRED);
+
+        private long sentLease;
+
+        private boolean isAwaiting;
+
+        void sendUnsent() {
+            if (!isAwaiting && (!unsent.isEmpty() || sentLease != lease)) {
+                FollowRequest.Builder request =
+                        FollowRequest.newBuilder().setFollower(id).setLease(lease);
+                unsent.forEach(prefix -> request.addPositions(positionOf(prefix)));
+                unsent.clear();
+                sentLease = lease;
+                isAwaiting = true;
+                requests.send(request.build());
+                requests.request(1);
+            }
+        }
+
+        private Position.Builder positionOf(String prefix) {
+            Position.Builder position = Position.newBuilder()
+                    .setPrefix(
+                            client.namespace().addPrefix(Bytes.fromUtf8(prefix)).toByteString());
+            ConsumerAck ack = acks.get(prefix);
+            return ack == null
+                    ? position.setLeft(true)
+                    : position.setRevision(ack.revision()).setHolding(ack.holding() > 0);
+        }
+
+        @Override
+        public void onMessage(FollowResponse accepted) {
+            execute(() -> {
+                isAwaiting = false;
+                setWritesKeys(false);
+                send();
+            });
+        }
+
+        @Override
+        public void onEnd(Optional<CallFailedException> failure) {
+            execute(() -> reopenLater(failure.filter(ConsumerAcks::isRefusal).isPresent()));
+            if (isClosed) {
+                closed.complete(null);
+            }
+        }
+    }
+
+    private static boolean isRefusal(CallFailedException failure) {
+        return switch (failure.code()) {
+            case UNIMPLEMENTED, PERMISSION_DENIED, RESOURCE_EXHAUSTED -> true;
+            case INVALID_ARGUMENT ->
+                failure.error().filter(EtcdError::wantsNewToken).isEmpty();
+            default -> false;
+        };
+    }
+
+    private void reopenLater(boolean isRefused) {
+        stream = null;
+        unsent.clear();
+        isPaused = true;
+        setWritesKeys(writesKeys || isRefused);
+        long millis = isRefused ? RETRY_AFTER_REFUSAL_MILLIS : RETRY_MILLIS;
+        Runnable reopen = () -> execute(() -> {
+            isPaused = false;
+            send();
+        });
+        channel.eventLoop()
+                .schedule(reopen, millis + ThreadLocalRandom.current().nextLong(millis), TimeUnit.MILLISECONDS);
+    }
+
+    /** Stops following all services. Waits a moment until the member knows that. */
+    @Override
+    public void close() {
+        execute(() -> {
+            isClosed = true;
+            leaseSubscription.close();
+            if (use != null) {
+                end(use, keys.values());
+            }
+            if (stream == null) {
+                closed.complete(null);
+            } else {
+                RequestStream<FollowRequest> requests = stream.requests;
+                closed.thenRun(requests::close);
+                requests.halfClose();
+            }
+        });
+        Futures.awaitCompletion(closed, CLOSE_TIMEOUT);
+        closed.complete(null);
+    }
+}

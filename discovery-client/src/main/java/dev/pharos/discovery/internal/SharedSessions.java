@@ -1,0 +1,105 @@
+package dev.pharos.discovery.internal;
+
+import dev.pharos.client.Client;
+import dev.pharos.recipes.session.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/** Gives all parts of a program that need the same TTL the same session, so that it renews one lease. Thread-safe. */
+public final class SharedSessions {
+
+    /** With authentication, each write and each renewal checks all keys of the lease. */
+    private static final int MAX_KEYS = 1000;
+
+    private final Client client;
+
+    /** Guarded by {@code this}, with their contents. */
+    private final List<Shared> open = new ArrayList<>();
+
+    private static final class Shared {
+        final Session session;
+        final Set<String> keys = new HashSet<>();
+        int users;
+
+        Shared(Session session) {
+            this.session = session;
+        }
+    }
+
+    public SharedSessions(Client client) {
+        this.client = client;
+    }
+
+    /**
+     * Starts to use a session. Owners of a key are told apart by their leases, so two uses with the same key get
+     * different sessions.
+     */
+    public synchronized Use use(Duration ttl, String key) {
+        Shared shared = open.stream()
+                .filter(each ->
+                        each.session.ttl().equals(ttl) && each.keys.size() < MAX_KEYS && !each.keys.contains(key))
+                .findFirst()
+                .orElseGet(() -> openSession(ttl));
+        shared.keys.add(key);
+        shared.users++;
+        return new Use(shared, key);
+    }
+
+    private Shared openSession(Duration ttl) {
+        Shared shared = new Shared(Session.openRecovering(client, ttl));
+        open.add(shared);
+        return shared;
+    }
+
+    /** Returns the shortest TTL that is in use, apart from by this key. */
+    synchronized Optional<Duration> shortestTtlWithout(String key) {
+        return open.stream()
+                .filter(each -> each.users > (each.keys.contains(key) ? 1 : 0))
+                .map(each -> each.session.ttl())
+                .min(Comparator.naturalOrder());
+    }
+
+    /** One use of a session, to be ended once. */
+    public final class Use {
+
+        private final Shared shared;
+
+        private final String key;
+
+        private Use(Shared shared, String key) {
+            this.shared = shared;
+            this.key = key;
+        }
+
+        public Session session() {
+            return shared.session;
+        }
+
+        /**
+         * Closes the session if nothing else uses it.
+         *
+         * @param released completes when the key is no longer written with the session
+         */
+        public void end(CompletableFuture<?> released) {
+            boolean isLast;
+            synchronized (SharedSessions.this) {
+                isLast = --shared.users == 0 && open.remove(shared);
+            }
+            if (isLast) {
+                shared.session.close();
+            }
+            Future<?> unused = released.thenRun(() -> {
+                synchronized (SharedSessions.this) {
+                    shared.keys.remove(key);
+                }
+            });
+        }
+    }
+}

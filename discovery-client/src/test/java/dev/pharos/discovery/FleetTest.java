@@ -1,0 +1,253 @@
+package dev.pharos.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.metrics.ClientMeter;
+import dev.pharos.client.metrics.ClientMetrics;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.watch.WatchOptions;
+import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.internal.RegistryAccess;
+import dev.pharos.discovery.registration.Registration;
+import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What programs cost a cluster of three members. */
+@Timeout(120)
+final class FleetTest {
+
+    /** Longer than the test may take, so a drain that ends wasn't ended by its timeout. */
+    private static final Duration FOR_EVER = Duration.ofMinutes(10);
+
+    @TempDir
+    private static Path folder;
+
+    private static LocalCluster cluster;
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    private final String service = "orders-" + UUID.randomUUID();
+
+    private final String ackPrefix = DiscoveryKeys.defaults().consumerAckPrefix(service);
+
+    private final RegistrationRequest request = RegistrationRequest.of(service)
+            .withHost("10.0.0.7")
+            .port("http", 8080)
+            .drainTimeout(FOR_EVER);
+
+    private final Client client = own(Client.connect(cluster.member(0).endpoint()));
+
+    private final DiscoveryClient discovery = own(DiscoveryClient.of(client));
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        cluster = LocalCluster.start(folder, 3, "--unsafe-no-fsync");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    private DiscoveryClient follow(String endpoint) {
+        DiscoveryClient follower = own(DiscoveryClient.connect(endpoint));
+        follower.service(service).ready().join();
+        return follower;
+    }
+
+    private List<KeyValue> acks() {
+        return client.kv().get(Get.prefix(ackPrefix)).keyValues();
+    }
+
+    private List<ConsumerAck> parsedAcks() {
+        return acks().stream().map(pair -> ConsumerAck.parse(pair.value())).toList();
+    }
+
+    private void awaitFollowers(int count) {
+        Await.until(
+                count + " programs follow",
+                () -> parsedAcks().stream().mapToInt(ConsumerAck::followers).sum() == count);
+    }
+
+    private Registration registered() {
+        Registration registration = discovery.register(request);
+        registration.registered().join();
+        return registration;
+    }
+
+    @Test
+    void a_drain_costs_one_write_for_each_member_however_many_follow() {
+        Registration registration = registered();
+        IntStream.range(0, 12).forEach(i -> follow(cluster.member(i % 3).endpoint()));
+        awaitFollowers(12);
+        long writes = acks().stream().mapToLong(KeyValue::version).sum();
+
+        registration.close();
+
+        assertThat(acks()).hasSize(3);
+        assertThat(acks().stream().mapToLong(KeyValue::version).sum()).isEqualTo(writes + 3);
+    }
+
+    @Test
+    void a_drain_waits_for_the_slowest_follower_also_while_it_is_disconnected() {
+        Registration registration = registered();
+        FaultInjectingProxy proxy =
+                own(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
+        follow(proxy.endpoint());
+        follow(cluster.member(1).endpoint());
+        follow(cluster.member(2).endpoint());
+        awaitFollowers(3);
+        proxy.block();
+        proxy.breakConnections();
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(registration::close);
+        Await.until(
+                "the other member has acknowledged", () -> parsedAcks().stream().anyMatch(ack -> ack.revision() > 0));
+
+        assertThat(parsedAcks()).contains(new ConsumerAck(0, 2, 0));
+        assertThat(closed).isNotDone();
+        proxy.heal();
+        closed.join();
+    }
+
+    @Test
+    void a_follower_that_leaves_or_loses_its_lease_is_not_waited_for() {
+        FaultInjectingProxy proxy =
+                own(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
+        DiscoveryClient silent = follow(proxy.endpoint());
+        silent.register(request.withId("silent").ttl(Duration.ofSeconds(2)).drainTimeout(Duration.ZERO))
+                .registered()
+                .join();
+        DiscoveryClient leaving = follow(cluster.member(2).endpoint());
+        awaitFollowers(2);
+
+        leaving.close();
+        awaitFollowers(1);
+        proxy.dropRequests();
+        awaitFollowers(0);
+        proxy.heal();
+    }
+
+    @Test
+    void an_instance_that_nobody_watches_closes_at_once() {
+        registered().close();
+
+        assertThat(client.kv().get(Get.prefix("discovery/" + service + "/")).count())
+                .isZero();
+    }
+
+    @Test
+    void a_reader_on_another_member_is_given_time() {
+        String key = "discovery/" + service + "/instances/a";
+        RegistryAccess access = new RegistryAccess(client);
+        assertThat(access.isWatched(key, FOR_EVER).join()).isFalse();
+
+        Client reader = own(Client.connect(cluster.member(2).endpoint()));
+        own(reader.watch(WatchOptions.prefix("discovery/" + service + "/"), batch -> {}));
+
+        Await.until(() -> access.isWatched(key, FOR_EVER).join());
+    }
+
+    @Test
+    void a_program_has_one_lease_for_its_instances_and_its_acknowledgements() {
+        AtomicInteger leases = new AtomicInteger();
+        Client counted = own(counted(leases, new ArrayList<>()));
+        DiscoveryClient program = own(DiscoveryClient.of(counted));
+        program.service(service);
+        awaitFollowers(1);
+
+        RegistrationRequest longer = request.ttl(Duration.ofSeconds(20));
+        Registration first = program.register(longer.withId("first"));
+        Registration second = own(program.register(longer.withId("second")));
+        first.registered().join();
+        second.registered().join();
+        Await.until("one lease is left", () -> leases.get() == 1);
+
+        first.close();
+        assertThat(client.kv().get(Get.prefix("discovery/" + service + "/")).count())
+                .isOne();
+        assertThat(leases).hasValue(1);
+    }
+
+    @Test
+    @Tag("long")
+    void an_idle_program_stays_current_without_a_call() {
+        List<String> calls = new CopyOnWriteArrayList<>();
+        DiscoveryClient program = own(DiscoveryClient.of(own(counted(new AtomicInteger(), calls))));
+        ServiceView view = program.service(service);
+        view.ready().join();
+
+        AtomicLong previous = new AtomicLong();
+        AtomicInteger confirmations = new AtomicInteger();
+        Await.until("three confirmations", () -> {
+            long age = view.age().toMillis();
+            return age < previous.getAndSet(age) && confirmations.incrementAndGet() == 3;
+        });
+
+        assertThat(calls).containsExactlyInAnyOrder("KV/Range", "Lease/LeaseGrant");
+    }
+
+    @Test
+    void a_member_writes_its_acknowledgements_again_when_its_lease_is_lost() {
+        follow(cluster.member(1).endpoint());
+        awaitFollowers(1);
+
+        client.leases().revoke(acks().get(0).lease());
+
+        awaitFollowers(1);
+    }
+
+    private static Client counted(AtomicInteger leases, List<String> calls) {
+        return Client.builder()
+                .endpoints(List.of(cluster.member(1).endpoint()))
+                .metrics(new ClientMetrics() {
+                    @Override
+                    public void recordCall(String method, CallOutcome outcome, long nanos) {
+                        calls.add(method);
+                    }
+
+                    @Override
+                    public void add(ClientMeter meter, int amount) {
+                        leases.addAndGet(meter == ClientMeter.LEASES ? amount : 0);
+                    }
+                })
+                .build();
+    }
+}

@@ -1,0 +1,310 @@
+package dev.pharos.server.api.followers;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.watch.WatchHub;
+import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.proto.pharospb.FollowRequest;
+import dev.pharos.wire.proto.pharospb.FollowResponse;
+import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
+import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
+import dev.pharos.wire.proto.pharospb.Position;
+import dev.pharos.wire.value.Bytes;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/** The service {@code pharospb.Followers}. Thread-safe: the followers are guarded by this object's monitor. */
+public final class FollowerService extends FollowersGrpc.FollowersImplBase {
+
+    private static final int MAX_PREFIX_BYTES = 1024;
+
+    /** The objects of a position and of its group, without the prefix. */
+    private static final int POSITION_BYTES = 512;
+
+    /** A follower keeps the objects of its call. */
+    private static final int FOLLOWER_BYTES = 2048;
+
+    private static final int MAX_OPERATIONS = 64;
+
+    /** How many seconds a follower counts after its stream broke. */
+    private static final int LINGER_TICKS = 10;
+
+    /** A member that lags may not know a new lease yet. */
+    private static final int TICKS_WITHOUT_LEASE = 2;
+
+    /** Each search has a connection to every other member. */
+    private static final int MAX_SEARCHES = 32;
+
+    private final MemberContext member;
+
+    private final WatchHub hub;
+
+    private final PeerClient peers;
+
+    private final FairBudget memory;
+
+    private final AckWriter acks;
+
+    private final Semaphore searches = new Semaphore(MAX_SEARCHES);
+
+    private final Set<Follower> followers = new HashSet<>();
+
+    /** Those that have sent a request. */
+    private final Map<FollowerId, Follower> byId = new HashMap<>();
+
+    private boolean isStopping;
+
+    private record FollowerId(Tenant tenant, long id) {}
+
+    /** @param memory is charged for the followers */
+    public FollowerService(
+            KvOperations kv,
+            LeaseOperations leases,
+            WatchHub hub,
+            PeerClient peers,
+            FairBudget memory,
+            int maxTxnOperations) {
+        this.member = kv.member();
+        this.hub = hub;
+        this.peers = peers;
+        this.memory = memory;
+        this.acks = new AckWriter(
+                kv.onBehalfOf(Caller.named(AuthState.ROOT), Tenant.SERVER),
+                leases,
+                Math.min(MAX_OPERATIONS, maxTxnOperations));
+    }
+
+    @Override
+    public synchronized StreamObserver<FollowRequest> follow(StreamObserver<FollowResponse> call) {
+        Follower follower = new Follower((ServerCallStreamObserver<FollowResponse>) call, ChargedCall.currentAccount());
+        followers.add(follower);
+        if (isStopping) {
+            follower.end(EtcdError.STOPPED.toStatus());
+        }
+        return follower;
+    }
+
+    /** Call it every second. */
+    public synchronized void tick() {
+        if (!isStopping) {
+            List.copyOf(followers).forEach(Follower::tick);
+            acks.tick();
+        }
+    }
+
+    /** Ends all streams. The acknowledgements stay until the member's lease expires. */
+    public synchronized void stop() {
+        isStopping = true;
+        List.copyOf(followers).forEach(follower -> follower.end(EtcdError.STOPPED.toStatus()));
+    }
+
+    @Override
+    public void isWatched(IsWatchedRequest request, StreamObserver<IsWatchedResponse> call) {
+        ((ServerCallStreamObserver<?>) call).setOnCancelHandler(() -> {});
+        Future<?> unused = search(request).thenAccept(isWatched -> {
+            call.onNext(IsWatchedResponse.newBuilder().setWatched(isWatched).build());
+            call.onCompleted();
+        });
+    }
+
+    /** Never fails: a member that doesn't answer, or one of etcd, may have a watch. */
+    private CompletableFuture<Boolean> search(IsWatchedRequest request) {
+        if (request.getKey().size() > 2 * MAX_PREFIX_BYTES || !searches.tryAcquire()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> any = hub.isWatched(Bytes.fromByteString(request.getKey()));
+        for (ClusterMember other : member.applied().cluster().state().sorted()) {
+            if (other.id() != member.memberId()) {
+                any = any.thenCombine(peers.isWatched(other, request), Boolean::logicalOr);
+            }
+        }
+        return any.exceptionally(unknown -> true).whenComplete((found, never) -> searches.release());
+    }
+
+    /** A program with its stream. It outlasts a stream that breaks. */
+    private final class Follower implements StreamObserver<FollowRequest> {
+
+        private final ServerCallStreamObserver<FollowResponse> call;
+
+        private final Account callAccount;
+
+        private final Map<ByteString, Position> positions = new HashMap<>();
+
+        /** Null until the first request, like the account. */
+        private @Nullable FollowerId id;
+
+        private @Nullable Account account;
+
+        private long lease;
+
+        private boolean isOpen = true;
+
+        private boolean wantsRequest = true;
+
+        private int ticksWithoutStream;
+
+        private int ticksWithoutLease;
+
+        Follower(ServerCallStreamObserver<FollowResponse> call, Account callAccount) {
+            this.call = call;
+            this.callAccount = callAccount;
+            call.setOnCancelHandler(() -> {});
+            call.disableAutoRequest();
+            call.setOnReadyHandler(this::requestNext);
+            requestNext();
+        }
+
+        private void requestNext() {
+            synchronized (FollowerService.this) {
+                if (wantsRequest && call.isReady()) {
+                    wantsRequest = false;
+                    call.request(1);
+                }
+            }
+        }
+
+        @Override
+        public void onNext(FollowRequest request) {
+            synchronized (FollowerService.this) {
+                if (!isOpen) {
+                    return;
+                }
+                Status result = apply(request);
+                if (result.isOk()) {
+                    call.onNext(FollowResponse.getDefaultInstance());
+                    wantsRequest = true;
+                    requestNext();
+                } else {
+                    end(result);
+                    remove();
+                }
+                acks.write();
+            }
+        }
+
+        private Status apply(FollowRequest request) {
+            lease = request.getLease();
+            if (account == null) {
+                // All followers of a tenant count as one connection, so they leave room for its calls.
+                account = memory.open(callAccount.tenant(), FollowerService.this);
+                if (!account.tryCharge(FOLLOWER_BYTES)) {
+                    return EtcdError.TOO_MANY_REQUESTS.toStatus();
+                }
+            }
+            for (Position position : request.getPositionsList()) {
+                if (position.getPrefix().isEmpty() || position.getPrefix().size() > MAX_PREFIX_BYTES) {
+                    return Status.INVALID_ARGUMENT.withDescription(
+                            "a prefix must have 1 to " + MAX_PREFIX_BYTES + " bytes");
+                }
+                if (!move(position, account)) {
+                    return EtcdError.TOO_MANY_REQUESTS.toStatus();
+                }
+            }
+            if (id == null) {
+                id = new FollowerId(callAccount.tenant(), request.getFollower());
+                Follower earlier = byId.put(id, this);
+                if (earlier != null) {
+                    earlier.end(Status.ABORTED.withDescription("another stream has the same follower"));
+                    earlier.remove();
+                }
+            }
+            return Status.OK;
+        }
+
+        /** Returns false if the tenant has no room for the position. */
+        private boolean move(Position reported, Account payer) {
+            Position before = positions.get(reported.getPrefix());
+            long bytes = POSITION_BYTES + 2L * reported.getPrefix().size();
+            if (reported.getLeft()) {
+                if (before != null) {
+                    acks.move(positions.remove(before.getPrefix()), null);
+                    payer.release(bytes);
+                }
+                return true;
+            }
+            if (before == null && !payer.tryCharge(bytes)) {
+                return false;
+            }
+            // A copy, because the reported one may keep unknown fields, or the buffer of the whole request.
+            Position after = Position.newBuilder()
+                    .setPrefix(
+                            before == null
+                                    ? ByteString.copyFrom(reported.getPrefix().toByteArray())
+                                    : before.getPrefix())
+                    .setRevision(reported.getRevision())
+                    .setHolding(reported.getHolding())
+                    .build();
+            acks.move(positions.put(after.getPrefix(), after), after);
+            return true;
+        }
+
+        void tick() {
+            ticksWithoutStream += isOpen ? 0 : 1;
+            ticksWithoutLease = id == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
+            if (ticksWithoutStream > LINGER_TICKS || ticksWithoutLease >= TICKS_WITHOUT_LEASE) {
+                end(EtcdError.LEASE_NOT_FOUND.toStatus());
+                remove();
+            }
+        }
+
+        void end(Status status) {
+            if (isOpen) {
+                isOpen = false;
+                call.onError(status.asRuntimeException());
+            }
+        }
+
+        private void remove() {
+            followers.remove(this);
+            byId.remove(id, this);
+            positions.values().forEach(position -> acks.move(position, null));
+            positions.clear();
+            if (account != null) {
+                account.close();
+            }
+        }
+
+        @Override
+        public void onCompleted() {
+            synchronized (FollowerService.this) {
+                if (isOpen) {
+                    isOpen = false;
+                    call.onCompleted();
+                    remove();
+                    acks.write();
+                }
+            }
+        }
+
+        @Override
+        public void onError(Throwable broken) {
+            synchronized (FollowerService.this) {
+                isOpen = false;
+                if (positions.isEmpty()) {
+                    remove();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Acknowledges drains for all programs that follow a service through this member, with one write (ADR 32). */
+@NullMarked
+package dev.pharos.server.api.followers;
+
+import org.jspecify.annotations.NullMarked;

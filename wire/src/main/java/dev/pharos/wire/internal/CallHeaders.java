@@ -1,0 +1,27 @@
+package dev.pharos.wire.internal;
+
+import io.grpc.Metadata;
+import java.time.Duration;
+
+/** Metadata of calls that clients, the agent and servers agree on. Their value is {@code true}. */
+public final class CallHeaders {
+
+    /** The call must fail if the member has no leader. */
+    public static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+    /**
+     * The watch stream is to get a progress notification for all its watches every {@link #CONFIRMATION_INTERVAL}, if it
+     * has been sent everything that the cluster had committed just before. etcd ignores this.
+     */
+    public static final Metadata.Key<String> CONFIRMATIONS =
+            Metadata.Key.of("pharos-confirmations", Metadata.ASCII_STRING_MARSHALLER);
+
+    public static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(5);
+
+    private CallHeaders() {}
+
+    public static boolean isSet(Metadata headers, Metadata.Key<String> key) {
+        return "true".equals(headers.get(key));
+    }
+}
