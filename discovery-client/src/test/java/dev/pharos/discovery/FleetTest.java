@@ -3,13 +3,16 @@ package dev.pharos.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.discovery.catalog.ServiceView;
+import dev.pharos.discovery.internal.ConsumerAcks;
 import dev.pharos.discovery.internal.RegistryAccess;
+import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
@@ -166,6 +169,16 @@ final class FleetTest {
     }
 
     @Test
+    void a_proxy_may_follow_more_services_than_fit_into_a_request() {
+        ConsumerAcks proxy = own(new ConsumerAcks(client, new SharedSessions(client)));
+
+        IntStream.range(0, 1500).forEach(i -> proxy.set(ackPrefix + i + "/", ConsumerAck.of(7, false)));
+
+        awaitFollowers(1500);
+        assertThat(acks()).allMatch(pair -> pair.key().toUtf8().contains("/member-"));
+    }
+
+    @Test
     void an_instance_that_nobody_watches_closes_at_once() {
         registered().close();
 
@@ -225,12 +238,15 @@ final class FleetTest {
     }
 
     @Test
-    void a_member_writes_its_acknowledgements_again_when_its_lease_is_lost() {
+    @Tag("long")
+    void a_member_writes_its_acknowledgements_again_when_they_are_lost() {
         follow(cluster.member(1).endpoint());
         awaitFollowers(1);
 
         client.leases().revoke(acks().get(0).lease());
+        awaitFollowers(1);
 
+        client.kv().delete(Delete.prefix(ackPrefix));
         awaitFollowers(1);
     }
 

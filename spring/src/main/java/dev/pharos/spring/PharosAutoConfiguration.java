@@ -20,6 +20,7 @@ import dev.pharos.spring.internal.connection.ClientFactory;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -166,8 +167,15 @@ public final class PharosAutoConfiguration {
                 ObjectProvider<DiscoveryClient> discovery,
                 ObjectProvider<PharosServiceRegistry> registry,
                 ObjectProvider<ConfigCache> config,
-                ObjectProvider<Leaderships> leaderships) {
-            return new PharosEndpoint(discovery, registry, config, leaderships::getObject);
+                ConfigurableListableBeanFactory beans) {
+            // Asking for the lazy bean would open its session.
+            return new PharosEndpoint(
+                    discovery,
+                    registry,
+                    config,
+                    () -> beans.getSingleton("pharosLeaderships") instanceof Leaderships joined
+                            ? joined.states()
+                            : Map.of());
         }
     }
 }

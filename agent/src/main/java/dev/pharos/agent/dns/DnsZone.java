@@ -49,6 +49,10 @@ public interface DnsZone {
             return new Answer(Rcode.NOERROR, entries, age);
         }
 
+        Answer withAge(Duration other) {
+            return new Answer(rcode, entries, other, loading);
+        }
+
         static Answer noSuchName(Duration age) {
             return new Answer(Rcode.NXDOMAIN, List.of(), age);
         }

@@ -19,9 +19,9 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -55,9 +55,6 @@ public final class FollowedServices implements AutoCloseable {
 
     /** How long a question waits for a service. Resolvers ask again after two seconds at the earliest. */
     private static final Duration SEARCH_TIMEOUT = Duration.ofMillis(1500);
-
-    /** For how long a name counts as unknown without another search. */
-    private static final Duration SEARCH_INTERVAL = Duration.ofSeconds(1);
 
     private static final String FILE_SUFFIX = ".service";
 
@@ -205,6 +202,11 @@ public final class FollowedServices implements AutoCloseable {
                 followOnDemand(keys);
                 whole = null;
                 copy.discard();
+                // Questions in lower case wouldn't find these.
+                copy.names.stream()
+                        .filter(name -> !name.equals(name.toLowerCase(Locale.ROOT)))
+                        .limit(MAX_SERVICES)
+                        .forEach(this::follow);
             }
         }));
     }
@@ -233,29 +235,28 @@ public final class FollowedServices implements AutoCloseable {
     }
 
     /**
-     * Starts to follow those of these services that exist. Doesn't block. The future completes when the listener has them,
-     * or after a timeout. Once one of them is followed, it doesn't wait for names that were searched before.
+     * Starts to follow those of these services that exist. Doesn't block. The future completes when the listener has
+     * them, or after a timeout.
+     *
+     * @param interval for how long a name counts as unknown without another search
      */
-    CompletableFuture<Void> load(Collection<String> names) {
-        boolean hasAny = names.stream().anyMatch(name -> single.getIfPresent(name) != null);
-        List<CompletableFuture<Void>> waits = new ArrayList<>();
-        for (String name : names) {
-            Search previous = searches.getIfPresent(name);
-            Copy copy = single.getIfPresent(name);
-            if (copy != null) {
-                waits.add(previous == null || copy.filled.isDone() ? LOADED : previous.done());
-            } else if (previous == null || !hasAny) {
-                waits.add(search(name, previous));
-            } else {
-                search(name, previous);
-            }
-        }
-        return CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new));
+    CompletableFuture<Void> load(Collection<String> names, Duration interval) {
+        return CompletableFuture.allOf(names.stream()
+                .filter(name -> !isFollowed(name))
+                .map(name -> search(name, interval))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
-    private CompletableFuture<Void> search(String name, @Nullable Search previous) {
+    /** Also counts as a use of the service. */
+    boolean isFollowed(String name) {
+        Copy copy = single.getIfPresent(name);
+        return copy != null && copy.filled.isDone();
+    }
+
+    private CompletableFuture<Void> search(String name, Duration interval) {
+        Search previous = searches.getIfPresent(name);
         long now = System.nanoTime();
-        if (previous != null && (!previous.done().isDone() || now - previous.startedAt() < SEARCH_INTERVAL.toNanos())) {
+        if (previous != null && (!previous.done().isDone() || now - previous.startedAt() < interval.toNanos())) {
             return previous.done();
         }
         if (!searchPermits.tryAcquire()) {
@@ -282,28 +283,16 @@ public final class FollowedServices implements AutoCloseable {
         return keys > 0 && isOnDemand && !isClosed ? follow(name).filled : LOADED;
     }
 
-    /** Returns how old the knowledge of these services may be; that of the followed ones, if there are any. */
-    Duration age(Collection<String> names) {
-        Duration followed = null;
-        Duration absent = Duration.ZERO;
-        for (String name : names) {
-            Copy copy = single.getIfPresent(name);
-            Search search = searches.getIfPresent(name);
-            if (copy != null) {
-                followed = max(copy.age(), followed == null ? Duration.ZERO : followed);
-            } else if (search != null && search.absentAt().isPresent()) {
-                absent = max(
-                        absent,
-                        Duration.ofNanos(System.nanoTime() - search.absentAt().getAsLong()));
-            } else {
-                absent = DnsZone.NEVER_FILLED;
-            }
+    /** Returns how old it may be what is known of a service, or that it doesn't exist. */
+    Duration age(String name) {
+        Copy copy = single.getIfPresent(name);
+        Search search = searches.getIfPresent(name);
+        if (copy != null) {
+            return copy.age();
         }
-        return followed != null ? followed : absent;
-    }
-
-    private static Duration max(Duration one, Duration other) {
-        return one.compareTo(other) >= 0 ? one : other;
+        return search != null && search.absentAt().isPresent()
+                ? Duration.ofNanos(System.nanoTime() - search.absentAt().getAsLong())
+                : DnsZone.NEVER_FILLED;
     }
 
     /** Returns how long ago the registry has answered. */
@@ -313,7 +302,7 @@ public final class FollowedServices implements AutoCloseable {
         if (all != null) {
             return all.age();
         }
-        return own != null && isOnDemand ? own.age() : DnsZone.NEVER_FILLED;
+        return own != null && isOnDemand && own.snapshot().revision() > 0 ? own.age() : DnsZone.NEVER_FILLED;
     }
 
     /** Returns why the registry refuses the agent; empty if it doesn't. */

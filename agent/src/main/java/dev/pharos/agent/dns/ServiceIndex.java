@@ -82,7 +82,7 @@ public final class ServiceIndex implements AutoCloseable {
     }
 
     /** @param instances in the order of their ids */
-    record Service(List<Instance> instances, long revision, Optional<Duration> ttl) {}
+    record Service(Set<String> spellings, List<Instance> instances, long revision, Optional<Duration> ttl) {}
 
     /** Starts to follow a registry. */
     public ServiceIndex(Client client, FollowedServices.Options options) throws IOException {
@@ -111,7 +111,13 @@ public final class ServiceIndex implements AutoCloseable {
             spellings.remove(label);
             before = services.remove(label);
         } else {
-            before = services.put(label, new Service(instances, snapshots.get(0).revision(), ttlOf(snapshots.get(0))));
+            before = services.put(
+                    label,
+                    new Service(
+                            Set.copyOf(names.keySet()),
+                            instances,
+                            snapshots.get(0).revision(),
+                            ttlOf(snapshots.get(0))));
         }
         if ((before == null) != snapshots.isEmpty()) {
             countEndings(label, before == null ? 1 : -1);

@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.PTRRecord;
@@ -51,6 +53,10 @@ public final class ServiceZone implements DnsZone {
 
     /** Limits the searches for one question, if services are followed on demand. */
     private static final int MAX_SERVICE_LABELS = 6;
+
+    private static final Duration FREQUENT_SEARCH = Duration.ofSeconds(1);
+
+    private static final Duration RARE_SEARCH = Duration.ofMinutes(1);
 
     private final Name origin;
     private final DnsOptions options;
@@ -123,28 +129,41 @@ public final class ServiceZone implements DnsZone {
 
     /** The registry knows services only by their exact names, so the question's own spelling is tried, too. */
     private Answer loadService(Name name, int type, List<String> labels, Datacenter datacenter) {
+        ServiceIndex index = datacenter.index();
+        FollowedServices followed = index.followed();
         Set<String> names = new HashSet<>(possibleServices(labels));
+        for (String label : possibleServices(labels)) {
+            index.find(label).ifPresent(service -> names.addAll(service.spellings()));
+        }
+        Optional<Answer> known = names.stream()
+                .filter(followed::isFollowed)
+                .map(followed::age)
+                .max(Comparator.naturalOrder())
+                .flatMap(age -> lookUpService(name, type, labels, datacenter, age));
+        if (known.isPresent()) {
+            // What looks like a filter may be part of the name of another service.
+            Future<?> unused = followed.load(names, RARE_SEARCH);
+            return known.get();
+        }
         names.addAll(
                 possibleServices(DnsRecords.spelledLabelsBefore(name, origin).subList(0, labels.size())));
-        names.removeIf(service -> service.isEmpty() || service.contains("/"));
-        FollowedServices followed = datacenter.index().followed();
-        CompletableFuture<?> loading = followed.load(names);
+        CompletableFuture<?> loading = followed.load(names, FREQUENT_SEARCH);
         boolean isLoaded = loading.isDone();
-        Duration age = followed.age(names);
-        Answer known = lookUpService(name, type, labels, datacenter, age)
-                .orElseGet(() -> datacenter.index().isEnding(String.join(".", labels))
-                        ? Answer.of(List.of(), age)
-                        : Answer.noSuchName(age));
-        return new Answer(
-                known.rcode(), known.entries(), known.age().isZero() ? Duration.ZERO : age, isLoaded ? null : loading);
+        Duration age =
+                names.stream().map(followed::age).max(Comparator.naturalOrder()).orElseGet(index::age);
+        Answer answer = lookUpService(name, type, labels, datacenter, age)
+                .orElseGet(() ->
+                        index.isEnding(String.join(".", labels)) ? Answer.of(List.of(), age) : Answer.noSuchName(age));
+        return new Answer(answer.rcode(), answer.entries(), answer.age(), isLoaded ? null : loading);
     }
 
     private static List<String> possibleServices(List<String> labels) {
-        return isRfc2782(labels)
-                ? List.of(labels.get(0).substring(1))
+        Stream<String> names = isRfc2782(labels)
+                ? Stream.of(labels.get(0).substring(1))
                 : IntStream.range(Math.max(0, labels.size() - MAX_SERVICE_LABELS), labels.size())
-                        .mapToObj(start -> String.join(".", labels.subList(start, labels.size())))
-                        .toList();
+                        .mapToObj(start -> String.join(".", labels.subList(start, labels.size())));
+        return names.filter(service -> !service.isEmpty() && !service.contains("/"))
+                .toList();
     }
 
     private static boolean isRfc2782(List<String> labels) {
@@ -171,7 +190,8 @@ public final class ServiceZone implements DnsZone {
             }
             return chosen.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(answer(name, type, shuffle(chosen), selection, datacenter));
+                    : Optional.of(answer(name, type, shuffle(chosen), selection, datacenter)
+                            .withAge(age));
         });
     }
 

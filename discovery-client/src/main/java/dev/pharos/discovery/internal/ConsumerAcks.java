@@ -17,6 +17,7 @@ import dev.pharos.recipes.session.PersistentKey;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.proto.pharospb.FollowRequest;
 import dev.pharos.wire.proto.pharospb.FollowResponse;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,9 +58,12 @@ public final class ConsumerAcks implements AutoCloseable {
     /** A dead follower delays drains for its TTL, so a longer lease isn't shared. */
     private static final Duration MAX_TTL = Duration.ofSeconds(30);
 
+    private static final int BATCH_BYTES = 32 * 1024;
+
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final long RETRY_MILLIS = 200;
+    /** How long keys stay while others are being written in their place. */
+    private static final long TAKE_OVER_MILLIS = 2_000;
 
     private static final long RETRY_AFTER_REFUSAL_MILLIS = 60_000;
 
@@ -79,6 +84,8 @@ public final class ConsumerAcks implements AutoCloseable {
     private final Set<String> unsent = new HashSet<>();
 
     private final Map<String, PersistentKey> keys = new HashMap<>();
+
+    private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -199,10 +206,12 @@ public final class ConsumerAcks implements AutoCloseable {
         acks.keySet().forEach(this::writeKey);
         Stream<CompletableFuture<?>> steps = Stream.concat(
                 Stream.of(next.session().leaseAsync()), keys.values().stream().map(PersistentKey::whenPresent));
-        CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new)).whenComplete((done, failure) -> {
-            // A key completes its future under its monitor.
-            client.dispatcher().serialExecutor().execute(() -> end(previous, previousKeys));
-        });
+        CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, TAKE_OVER_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete((done, failure) -> {
+                    // A key completes its future under its monitor.
+                    client.dispatcher().serialExecutor().execute(() -> end(previous, previousKeys));
+                });
     }
 
     /** Keys have random names, so the session can be used again at once. */
@@ -264,8 +273,13 @@ public final class ConsumerAcks implements AutoCloseable {
             if (!isAwaiting && (!unsent.isEmpty() || sentLease != lease)) {
                 FollowRequest.Builder request =
                         FollowRequest.newBuilder().setFollower(id).setLease(lease);
-                unsent.forEach(prefix -> request.addPositions(positionOf(prefix)));
-                unsent.clear();
+                int bytes = 0;
+                for (Iterator<String> next = unsent.iterator(); next.hasNext() && bytes < BATCH_BYTES; next.remove()) {
+                    Position position = positionOf(next.next()).build();
+                    request.addPositions(position);
+                    bytes += position.getSerializedSize();
+                }
+                request.setMore(!unsent.isEmpty());
                 sentLease = lease;
                 isAwaiting = true;
                 requests.send(request.build());
@@ -287,7 +301,10 @@ public final class ConsumerAcks implements AutoCloseable {
         public void onMessage(FollowResponse accepted) {
             execute(() -> {
                 isAwaiting = false;
-                setWritesKeys(false);
+                backoff.reset();
+                if (writesKeys) {
+                    later(TAKE_OVER_MILLIS, () -> setWritesKeys(writesKeys && stream != this));
+                }
                 send();
             });
         }
@@ -315,13 +332,16 @@ public final class ConsumerAcks implements AutoCloseable {
         unsent.clear();
         isPaused = true;
         setWritesKeys(writesKeys || isRefused);
-        long millis = isRefused ? RETRY_AFTER_REFUSAL_MILLIS : RETRY_MILLIS;
-        Runnable reopen = () -> execute(() -> {
+        long millis =
+                isRefused ? RETRY_AFTER_REFUSAL_MILLIS : backoff.nextDelay().toMillis() + 1;
+        later(millis + ThreadLocalRandom.current().nextLong(millis), () -> {
             isPaused = false;
             send();
         });
-        channel.eventLoop()
-                .schedule(reopen, millis + ThreadLocalRandom.current().nextLong(millis), TimeUnit.MILLISECONDS);
+    }
+
+    private void later(long millis, Runnable task) {
+        channel.eventLoop().schedule(() -> execute(task), millis, TimeUnit.MILLISECONDS);
     }
 
     /** Stops following all services. Waits a moment until the member knows that. */

@@ -61,7 +61,7 @@ public final class RegistryAccess {
                         toDiscoveryException(failure, "read and write the key " + key, permission)));
     }
 
-    /** Completes with false if it is certain that no program watches a range with this key. Never fails. */
+    /** Completes with false if the members know that no program watches a range with this key. Never fails. */
     public CompletableFuture<Boolean> isWatched(String key, Duration timeout) {
         ClusterChannel channel = client.rpc().channel();
         if (!channel.mayUseOwnCalls() || timeout.isZero()) {

@@ -9,9 +9,9 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.value.Bytes;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 final class ConsumerAckWaiter implements WatchListener {
     private final long revision;
     private final Supplier<CompletableFuture<Boolean>> mayHaveOthers;
-    private final Map<Bytes, Long> acknowledged = new HashMap<>();
+    private final Map<Bytes, Long> acknowledged = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
     private ConsumerAckWaiter(long revision, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
@@ -59,7 +59,7 @@ final class ConsumerAckWaiter implements WatchListener {
         }
         if (acknowledged.isEmpty()) {
             mayHaveOthers.get().thenAccept(isPossible -> {
-                if (!isPossible) {
+                if (!isPossible && acknowledged.isEmpty()) {
                     done.complete(null);
                 }
             });

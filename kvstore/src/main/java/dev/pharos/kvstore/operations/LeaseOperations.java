@@ -115,12 +115,15 @@ public final class LeaseOperations {
     /** Like {@link #renewAsLeader}, but with {@link #RENEW_ALONE} for a lease that would make the others wait. */
     public CompletionStage<List<Long>> renewAllAsLeader(List<Long> ids) {
         ids.forEach(leases::extendForRenewal);
-        return member.reads()
-                .confirm()
-                .thenApply(leads -> ids.stream()
-                        .map(id -> countRenewal(
-                                renewals.renew(id).toCompletableFuture().getNow(RENEW_ALONE)))
-                        .toList());
+        return member.reads().confirm().thenApply(confirmed -> {
+            if (leases.leadingTerm().isEmpty()) {
+                throw new RequestRejectedException(EtcdError.NOT_PRIMARY_LESSOR);
+            }
+            return ids.stream()
+                    .map(id -> renewals.renew(id).toCompletableFuture().exceptionally(failure -> RENEW_ALONE))
+                    .map(ttl -> countRenewal(ttl.getNow(RENEW_ALONE)))
+                    .toList();
+        });
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -32,6 +33,9 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     private static final long MIN_QUEUED_BYTES = 1 << 20;
     private static final int HEAP_SHARE_PER_READ = 4;
 
+    /** How long clients may need to come back after a restart or an election has ended their streams. */
+    private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final WatchHubOptions options;
     private final WatchHubContext context;
     private final WatchTaskQueue tasks = new WatchTaskQueue();
@@ -42,9 +46,12 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     private final AtomicInteger streams = new AtomicInteger();
     private final AtomicBoolean failed = new AtomicBoolean();
 
+    private volatile long returnedAt;
+
     private WatchHub(EventHistory history, WatchHubOptions options, WatchHubContext context) {
         this.options = options;
         this.context = context;
+        this.returnedAt = context.nanoClock().getAsLong() + (history.revision() > 1 ? RETURN_NANOS : 0);
         this.batchQueue = new ChangeBatchQueue(MAX_QUEUED_EVENTS, Math.max(options.recentBytes(), MIN_QUEUED_BYTES));
         this.historyReader = Executors.newSingleThreadExecutor(job -> new Thread(job, "watch-history"));
         long maxAtOnce = Runtime.getRuntime().maxMemory() / HEAP_SHARE_PER_READ;
@@ -99,13 +106,14 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Ends the streams that require a leader. Call it when the member has been without a leader for too long. */
     public void leaderLost() {
+        returnedAt = context.nanoClock().getAsLong() + RETURN_NANOS;
         post(WatchEngine::leaderLost);
     }
 
-    /** Completes with whether a range with this key is watched. Watches of single keys don't count. */
+    /** Completes with whether a range with this key is watched, or its watcher may be reconnecting. */
     public CompletableFuture<Boolean> isWatched(Bytes key) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        if (!tasks.put(to -> answer.complete(to.isWatched(key)))) {
+        if (!tasks.put(to -> answer.complete(context.nanoClock().getAsLong() - returnedAt < 0 || to.isWatched(key)))) {
             answer.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
         }
         return answer;

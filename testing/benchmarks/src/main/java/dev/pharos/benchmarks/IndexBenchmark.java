@@ -142,4 +142,33 @@ public class IndexBenchmark {
         }
         return sum;
     }
+
+    /** The head of a lock's queue, behind the deleted keys of all earlier holders. */
+    @Benchmark
+    public boolean firstLiveKey(LockQueue queue) {
+        return queue.index.cursor(KeyRange.all()).nextLive();
+    }
+
+    /** A queue whose keys are all deleted but the last one. */
+    @State(Scope.Thread)
+    public static class LockQueue {
+
+        @Param({"100", "100000"})
+        int deleted;
+
+        KeyIndex index = KeyIndex.EMPTY;
+
+        @Setup(Level.Trial)
+        public void fill() {
+            IndexEditor editor = KeyIndex.EMPTY.edit();
+            for (int i = 0; i <= deleted; i++) {
+                Bytes key = Bytes.fromUtf8(String.format("lock/%016x", i));
+                editor.put(
+                        i < deleted
+                                ? IndexEntry.dead(key, i + 1L, 0)
+                                : new IndexEntry(key, i + 1L, 0, i + 1L, 1, PAIR_BYTES));
+            }
+            index = editor.publish();
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.server.api.followers;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
@@ -8,12 +9,15 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.Position;
+import dev.pharos.wire.value.Bytes;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +44,9 @@ final class AckWriter {
 
     private static final int TICKS_PER_RENEWAL = 2;
 
+    /** How often keys are looked for that somebody has deleted. */
+    private static final int TICKS_PER_CHECK = 5;
+
     private static final long NO_LEASE = 0;
 
     private final KvOperations kv;
@@ -49,8 +57,8 @@ final class AckWriter {
 
     private final Map<ByteString, FollowerGroup> groups = new HashMap<>();
 
-    /** Groups to write as soon as possible. */
-    private final Set<FollowerGroup> urgent = new LinkedHashSet<>();
+    /** Groups to write as soon as possible. The tenants take turns, and none has an empty set. */
+    private final Map<Tenant, Set<FollowerGroup>> urgent = new LinkedHashMap<>();
 
     /** Groups to write at the next tick. */
     private final Set<FollowerGroup> changed = new LinkedHashSet<>();
@@ -72,9 +80,9 @@ final class AckWriter {
     }
 
     /** Replaces the position of a follower. Call {@link #write} after the last one. */
-    synchronized void move(@Nullable Position from, @Nullable Position to) {
-        FollowerGroup group =
-                groups.computeIfAbsent(requireNonNullElse(from, to).getPrefix(), FollowerGroup::new);
+    synchronized void move(Tenant tenant, @Nullable Position from, @Nullable Position to) {
+        FollowerGroup group = groups.computeIfAbsent(
+                requireNonNullElse(from, to).getPrefix(), prefix -> new FollowerGroup(prefix, tenant));
         if (from != null) {
             group.count(from.getRevision(), from.getHolding(), -1);
         }
@@ -85,23 +93,48 @@ final class AckWriter {
     }
 
     private void schedule(FollowerGroup group) {
-        if (!Objects.equals(group.wanted(), group.written)) {
-            (group.isUrgent() ? urgent : changed).add(group);
-        } else if (group.written == null) {
-            groups.remove(group.prefix, group);
-            urgent.remove(group);
-            changed.remove(group);
+        if (Objects.equals(group.wanted(), group.written)) {
+            if (group.written == null) {
+                groups.remove(group.prefix, group);
+                unschedule(group);
+            }
+        } else if (group.isUrgent()) {
+            hurry(group);
+        } else {
+            changed.add(group);
         }
+    }
+
+    private void hurry(FollowerGroup group) {
+        urgent.computeIfAbsent(group.tenant, first -> new LinkedHashSet<>()).add(group);
+    }
+
+    private void unschedule(FollowerGroup group) {
+        changed.remove(group);
+        urgent.computeIfPresent(group.tenant, (same, its) -> its.remove(group) && its.isEmpty() ? null : its);
+    }
+
+    private FollowerGroup takeUrgent() {
+        Tenant tenant = urgent.keySet().iterator().next();
+        Set<FollowerGroup> its = requireNonNull(urgent.remove(tenant));
+        urgent.put(tenant, its);
+        FollowerGroup group = its.iterator().next();
+        unschedule(group);
+        return group;
     }
 
     /** Call it every second. */
     synchronized void tick() {
         isPaused = false;
-        urgent.addAll(changed);
+        if (++ticks % TICKS_PER_CHECK == 0 && !isWriting) {
+            Set<Bytes> present = Set.copyOf(kv.member().applied().leases().unsortedKeysOf(lease));
+            rewrite(group -> !present.contains(Bytes.fromByteString(keyOf(group))));
+        }
+        changed.forEach(this::hurry);
         changed.clear();
         write();
         long renewed = lease;
-        if (renewed != NO_LEASE && ++ticks % TICKS_PER_RENEWAL == 0) {
+        if (renewed != NO_LEASE && ticks % TICKS_PER_RENEWAL == 0) {
             leases.renew(renewed).thenAccept(response -> {
                 if (response.getTTL() <= 0) {
                     onLeaseLost(renewed);
@@ -113,12 +146,13 @@ final class AckWriter {
     private synchronized void onLeaseLost(long lost) {
         if (lease == lost) {
             lease = NO_LEASE;
-            for (FollowerGroup group : List.copyOf(groups.values())) {
-                group.written = null;
-                schedule(group);
-            }
+            rewrite(group -> true);
             write();
         }
+    }
+
+    private void rewrite(Predicate<FollowerGroup> hasNoKey) {
+        groups.values().stream().filter(hasNoKey).toList().forEach(this::onDeleted);
     }
 
     synchronized void write() {
@@ -147,24 +181,32 @@ final class AckWriter {
     }
 
     private void writeUrgent() {
-        List<FollowerGroup> batch = urgent.stream().limit(maxOperations).toList();
+        List<FollowerGroup> batch = new ArrayList<>();
+        List<FollowerGroup> deleted = new ArrayList<>();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (FollowerGroup group : batch) {
-            urgent.remove(group);
-            changed.remove(group);
+        while (batch.size() < maxOperations && !urgent.isEmpty()) {
+            FollowerGroup group = takeUrgent();
+            batch.add(group);
             ConsumerAck wanted = group.wanted();
-            txn.addSuccess(operation(group.prefix, wanted));
-            // Until the deletion is confirmed, the key may exist.
-            group.written = wanted == null ? group.written : wanted;
+            if (wanted == null) {
+                // Until the deletion is confirmed, the key may exist.
+                deleted.add(group);
+                txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(keyOf(group));
+            } else {
+                group.written = wanted;
+                txn.addSuccessBuilder()
+                        .getRequestPutBuilder()
+                        .setKey(keyOf(group))
+                        .setValue(ByteString.copyFromUtf8(wanted.encode()))
+                        .setLease(lease);
+            }
         }
-        List<FollowerGroup> deleted =
-                batch.stream().filter(group -> group.wanted() == null).toList();
         send(
                 () -> kv.txn(txn.build()),
                 done -> deleted.forEach(this::onDeleted),
                 () -> batch.stream()
                         .filter(group -> groups.get(group.prefix) == group)
-                        .forEach(urgent::add));
+                        .forEach(this::hurry));
     }
 
     private void onDeleted(FollowerGroup group) {
@@ -173,19 +215,8 @@ final class AckWriter {
     }
 
     /** The name has the lease, so that a restarted member doesn't speak for followers that haven't come back yet. */
-    private RequestOp operation(ByteString prefix, @Nullable ConsumerAck value) {
-        ByteString key = prefix.concat(ByteString.copyFromUtf8("member-" + Long.toHexString(lease)));
-        RequestOp.Builder operation = RequestOp.newBuilder();
-        if (value == null) {
-            operation.getRequestDeleteRangeBuilder().setKey(key);
-        } else {
-            operation
-                    .getRequestPutBuilder()
-                    .setKey(key)
-                    .setValue(ByteString.copyFromUtf8(value.encode()))
-                    .setLease(lease);
-        }
-        return operation.build();
+    private ByteString keyOf(FollowerGroup group) {
+        return group.prefix.concat(ByteString.copyFromUtf8("member-" + Long.toHexString(lease)));
     }
 
     private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Runnable onFailure) {

@@ -2,6 +2,7 @@ package dev.pharos.server.api.followers;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.wire.internal.budget.Tenant;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class FollowerGroup {
 
     final ByteString prefix;
+
+    /** That of its first follower. Its writes wait behind those of this tenant only. */
+    final Tenant tenant;
 
     /** How many followers are at each revision. */
     private final TreeMap<Long, Integer> revisions = new TreeMap<>();
@@ -21,8 +25,9 @@ final class FollowerGroup {
     @Nullable
     ConsumerAck written;
 
-    FollowerGroup(ByteString prefix) {
+    FollowerGroup(ByteString prefix, Tenant tenant) {
         this.prefix = prefix;
+        this.tenant = tenant;
     }
 
     /** Adds a follower, or with -1 removes it. */

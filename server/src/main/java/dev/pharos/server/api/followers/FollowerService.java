@@ -1,8 +1,10 @@
 package dev.pharos.server.api.followers;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.UserPermissions;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
@@ -21,6 +23,7 @@ import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedResponse;
 import dev.pharos.wire.proto.pharospb.Position;
 import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -70,10 +73,13 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private final Set<Follower> followers = new HashSet<>();
 
-    /** Those that have sent a request. */
     private final Map<FollowerId, Follower> byId = new HashMap<>();
 
     private boolean isStopping;
+
+    private long checkedAuthRevision;
+
+    private boolean wasAuthEnabled;
 
     private record FollowerId(Tenant tenant, long id) {}
 
@@ -108,6 +114,12 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     /** Call it every second. */
     public synchronized void tick() {
         if (!isStopping) {
+            AuthState auth = member.auth();
+            if (auth.revision() != checkedAuthRevision || auth.isEnabled() != wasAuthEnabled) {
+                checkedAuthRevision = auth.revision();
+                wasAuthEnabled = auth.isEnabled();
+                List.copyOf(followers).forEach(follower -> follower.checkPermissions(auth));
+            }
             List.copyOf(followers).forEach(Follower::tick);
             acks.tick();
         }
@@ -151,9 +163,10 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         private final Map<ByteString, Position> positions = new HashMap<>();
 
-        /** Null until the first request, like the account. */
+        /** Null until the stream has brought all positions. */
         private @Nullable FollowerId id;
 
+        /** Null until the first request. */
         private @Nullable Account account;
 
         private long lease;
@@ -217,11 +230,14 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     return Status.INVALID_ARGUMENT.withDescription(
                             "a prefix must have 1 to " + MAX_PREFIX_BYTES + " bytes");
                 }
+                if (position.getRevision() < 0) {
+                    return Status.INVALID_ARGUMENT.withDescription("a revision must not be negative");
+                }
                 if (!move(position, account)) {
                     return EtcdError.TOO_MANY_REQUESTS.toStatus();
                 }
             }
-            if (id == null) {
+            if (id == null && !request.getMore()) {
                 id = new FollowerId(callAccount.tenant(), request.getFollower());
                 Follower earlier = byId.put(id, this);
                 if (earlier != null) {
@@ -238,7 +254,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             long bytes = POSITION_BYTES + 2L * reported.getPrefix().size();
             if (reported.getLeft()) {
                 if (before != null) {
-                    acks.move(positions.remove(before.getPrefix()), null);
+                    acks.move(callAccount.tenant(), positions.remove(before.getPrefix()), null);
                     payer.release(bytes);
                 }
                 return true;
@@ -255,13 +271,26 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     .setRevision(reported.getRevision())
                     .setHolding(reported.getHolding())
                     .build();
-            acks.move(positions.put(after.getPrefix(), after), after);
+            acks.move(callAccount.tenant(), positions.put(after.getPrefix(), after), after);
             return true;
+        }
+
+        /** A follower that sends nothing must not outlast its permission. */
+        void checkPermissions(AuthState auth) {
+            Tenant tenant = callAccount.tenant();
+            UserPermissions granted = auth.permissionsOf(tenant.kind() == Tenant.Kind.USER ? tenant.name() : "");
+            if (auth.isEnabled()
+                    && !positions.keySet().stream()
+                            .allMatch(prefix ->
+                                    granted.allows(Access.WRITE, KeyRange.prefix(Bytes.fromByteString(prefix))))) {
+                end(Status.ABORTED.withDescription("the user's permissions have changed"));
+                remove();
+            }
         }
 
         void tick() {
             ticksWithoutStream += isOpen ? 0 : 1;
-            ticksWithoutLease = id == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
+            ticksWithoutLease = account == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
             if (ticksWithoutStream > LINGER_TICKS || ticksWithoutLease >= TICKS_WITHOUT_LEASE) {
                 end(EtcdError.LEASE_NOT_FOUND.toStatus());
                 remove();
@@ -278,7 +307,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         private void remove() {
             followers.remove(this);
             byId.remove(id, this);
-            positions.values().forEach(position -> acks.move(position, null));
+            positions.values().forEach(position -> acks.move(callAccount.tenant(), position, null));
             positions.clear();
             if (account != null) {
                 account.close();

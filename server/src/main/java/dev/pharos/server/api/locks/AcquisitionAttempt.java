@@ -133,7 +133,7 @@ final class AcquisitionAttempt {
     }
 
     private void awaitTurn(Enqueued enqueued, QueuedKey own) {
-        wait = QueueWait.start(store, entry.keys(), own, Freshness.LINEARIZABLE);
+        wait = TurnWait.start(store, entry.keys(), own, Freshness.LINEARIZABLE);
         onResult(wait.outcome(), header -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), header)));
     }
 

@@ -31,7 +31,7 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
         }
         QueuedKey own = new QueuedKey(request.getKey(), request.getCreateRevision());
         StageResponder.respondCancellable(
-                QueueWait.start(clientFactory.get(), new LockQueueKeys(request.getName()), own, Freshness.SERIALIZABLE)
+                TurnWait.start(clientFactory.get(), new LockQueueKeys(request.getName()), own, Freshness.SERIALIZABLE)
                         .map(header ->
                                 TurnResponse.newBuilder().setHeader(header).build()),
                 call,

@@ -4,7 +4,6 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
-import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.internal.config.ConfigCache;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
 import dev.pharos.wire.registry.ServiceInstance;
@@ -24,7 +23,7 @@ public final class PharosEndpoint {
     private final ObjectProvider<DiscoveryClient> discovery;
     private final ObjectProvider<PharosServiceRegistry> registry;
     private final ObjectProvider<ConfigCache> config;
-    private final Supplier<Leaderships> leaderships;
+    private final Supplier<Map<String, Boolean>> leaderships;
 
     /**
      * The response.
@@ -68,7 +67,7 @@ public final class PharosEndpoint {
             ObjectProvider<DiscoveryClient> discovery,
             ObjectProvider<PharosServiceRegistry> registry,
             ObjectProvider<ConfigCache> config,
-            Supplier<Leaderships> leaderships) {
+            Supplier<Map<String, Boolean>> leaderships) {
         this.discovery = discovery;
         this.registry = registry;
         this.config = config;
@@ -89,7 +88,7 @@ public final class PharosEndpoint {
                         .toList(),
                 services,
                 config.stream().findFirst().map(ConfigCache::revisions).orElse(Map.of()),
-                leaderships.get().states());
+                leaderships.get());
     }
 
     private static OwnInstance describe(Registration registration) {

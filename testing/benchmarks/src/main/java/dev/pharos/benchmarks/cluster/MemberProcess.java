@@ -59,6 +59,12 @@ public final class MemberProcess {
         process = Optional.empty();
     }
 
+    public void freeze() throws IOException, InterruptedException {
+        new ProcessBuilder("sh", "-c", "kill -STOP " + process.orElseThrow().pid())
+                .start()
+                .waitFor();
+    }
+
     void stop() throws InterruptedException {
         if (process.isPresent()) {
             process.get().destroy();

@@ -184,8 +184,12 @@ final class RecipeLoads implements AutoCloseable {
         }
     }
 
-    /** Kills the leader, and measures for six programs how long it takes until their next write is acknowledged. */
-    void failover(long kills) throws Exception {
+    /**
+     * Ends the leader, and measures for six programs how long it takes until their next write is acknowledged.
+     *
+     * @param isSilent whether the leader is frozen, so that its connections stay open
+     */
+    void failover(long kills, boolean isSilent) throws Exception {
         Latencies pauses = new Latencies();
         for (int kill = 0; kill < kills; kill++) {
             MemberProcess leader = service.awaitLeader();
@@ -196,16 +200,24 @@ final class RecipeLoads implements AutoCloseable {
                 writes.add(() -> writeWithRetries(program));
             }
             long began = System.nanoTime();
-            leader.kill();
+            if (isSilent) {
+                leader.freeze();
+            } else {
+                leader.kill();
+            }
             for (Future<Long> written : threads.invokeAll(writes)) {
                 pauses.record(written.get() - began);
+            }
+            if (isSilent) {
+                leader.kill();
             }
             leader.start();
             service.awaitLeader();
             TimeUnit.SECONDS.sleep(seconds);
         }
-        results.accept("the leader is killed, a client's pause: median ms", pauses.percentile(0.5) / 1e6);
-        results.accept("the leader is killed, a client's pause: longest ms", pauses.max() / 1e6);
+        String row = "the leader is " + (isSilent ? "frozen" : "killed") + ", a client's pause: ";
+        results.accept(row + "median ms", pauses.percentile(0.5) / 1e6);
+        results.accept(row + "longest ms", pauses.max() / 1e6);
     }
 
     /** Returns the time of the acknowledgement. */

@@ -117,7 +117,8 @@ public final class RecipesMain {
         all.put("counter", RecipeLoads::counter);
         all.put("discovery", RecipeLoads::discovery);
         if (withFailover) {
-            all.put("failover", loads -> loads.failover(options.number("kills", 5)));
+            all.put("failover", loads -> loads.failover(options.number("kills", 5), false));
+            all.put("freeze", loads -> loads.failover(options.number("kills", 5), true));
         }
         return all;
     }

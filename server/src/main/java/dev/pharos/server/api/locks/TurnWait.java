@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * Waits until a key is the oldest of its queue, and fails if the key is deleted. All steps run in one synchronization
  * context, so the fields need no lock.
  */
-final class QueueWait {
+final class TurnWait {
     private static final long BUSY_MILLIS = 100;
 
     private final LocalKvClient store;
@@ -34,7 +34,7 @@ final class QueueWait {
     /** Number of checks so far. Events from watches that were opened before the last check are ignored. */
     private int checks;
 
-    private QueueWait(LocalKvClient store, LockQueueKeys queue, QueuedKey own, Freshness freshness) {
+    private TurnWait(LocalKvClient store, LockQueueKeys queue, QueuedKey own, Freshness freshness) {
         this.store = store;
         this.queue = queue;
         this.own = own;
@@ -44,7 +44,7 @@ final class QueueWait {
     /** The result is the header of the read that showed the key as the oldest. */
     static CancellableResult<ResponseHeader> start(
             LocalKvClient store, LockQueueKeys queue, QueuedKey own, Freshness freshness) {
-        QueueWait wait = new QueueWait(store, queue, own, freshness);
+        TurnWait wait = new TurnWait(store, queue, own, freshness);
         wait.syncContext.execute(() -> wait.check(freshness));
         return new CancellableResult<>(
                 wait.outcome,
