@@ -106,8 +106,10 @@ final class WatchContractTest {
         assertRefused(
                 watch.create(key("a").setStartRevision(-1)), "etcdserver: mvcc: required revision has been compacted");
         member.put("a", "2");
+        // Before the next put, whose event could otherwise come in the same response.
+        WatchResponse first = watch.next();
         member.put("a", "3");
-        List<WatchResponse> answers = List.of(watch.next(), watch.next(), watch.next());
+        List<WatchResponse> answers = List.of(first, watch.next(), watch.next());
         assertThat(answers).filteredOn(answer -> answer.getWatchId() == 0).hasSize(2);
         assertThat(answers)
                 .filteredOn(answer -> answer.getWatchId() == 1)

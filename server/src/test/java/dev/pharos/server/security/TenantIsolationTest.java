@@ -20,6 +20,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -223,17 +224,17 @@ class TenantIsolationTest {
     private static void flood(String method, String token, Message request, int calls, int repeats) throws IOException {
         String what = "%s, %d bytes, %s"
                 .formatted(method, request.getSerializedSize(), token.isEmpty() ? "anonymous" : "user");
-        long index = raftIndex();
-        try (CallFlood probe = new CallFlood(server.setting().ports().client(), source, token)) {
-            probe.open(method, request, PROBE_CALLS, 1);
-            long indexAfterProbe = raftIndex();
-            if (token.isEmpty()) {
-                assertThat(indexAfterProbe).as("the log after " + what).isEqualTo(index);
-            }
-            // A call that is refused at once holds nothing.
-            if (probe.endedCalls() == PROBE_CALLS) {
-                return;
-            }
+        if (token.isEmpty()) {
+            // The server may still be deleting the keys of the user's last flood.
+            Await.until("the log stays as it is after " + what, () -> {
+                long index = raftIndex();
+                isRefusedAtOnce(method, token, request);
+                return raftIndex() == index;
+            });
+        }
+        // Such a call holds nothing.
+        if (isRefusedAtOnce(method, token, request)) {
+            return;
         }
         try (CallFlood flood = new CallFlood(proxy.port(), source, token)) {
             for (int i = 0; i < CONNECTIONS; i++) {
@@ -244,6 +245,16 @@ class TenantIsolationTest {
                     .isTrue();
             changeWatchedKey();
             assertServed(what);
+        }
+    }
+
+    private static boolean isRefusedAtOnce(String method, String token, Message request) {
+        try (CallFlood probe = new CallFlood(server.setting().ports().client(), source, token)) {
+            probe.open(method, request, PROBE_CALLS, 1);
+            raftIndex();
+            return probe.endedCalls() == PROBE_CALLS;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 
