@@ -329,6 +329,7 @@ class DnsTest {
     }
 
     @Test
+    @Tag("nightly")
     void the_names_above_a_service_with_dots_exist_as_long_as_it_does() throws IOException {
         register("api.shop.eu/instances/1", "{\"host\":\"10.0.9.1\",\"ports\":{\"http\":80}}");
         dns.awaitAnswer("api.shop.eu.service.pharos", Type.A, "10.0.9.1");

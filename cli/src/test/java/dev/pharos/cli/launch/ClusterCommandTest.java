@@ -145,6 +145,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("nightly")
     void the_help_leads_to_a_drained_instance() throws Exception {
         String help = Files.readString(Launcher.SCRIPT.resolveSibling("libexec/help"));
         // A user sees the registration before going on.

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>To run it for longer, use {@code -Dtest=ClusterChaosTest -Dpharos.chaos.cluster.minutes=20}. To repeat the
  * faults of a run, use {@code -Dpharos.chaos.cluster.seed=...}.
  */
-@Tag("long")
+@Tag("nightly")
 class ClusterChaosTest {
     private static final int MINUTES = Integer.getInteger("pharos.chaos.cluster.minutes", 0);
     private static final long SEED = Long.getLong("pharos.chaos.cluster.seed", 1);

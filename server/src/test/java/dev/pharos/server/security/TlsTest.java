@@ -294,6 +294,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("nightly")
     void a_new_certificate_is_served_once_its_key_is_there_and_shows_in_the_metrics() throws Exception {
         start();
         Identity renewed = pki.authority().issue("renewed", List.of("127.0.0.1"), Duration.ofDays(3));

@@ -24,6 +24,7 @@ import org.openqa.selenium.Keys;
 @Tag("long")
 class UsersTest {
     @Test
+    @Tag("nightly")
     void root_sets_up_a_user_who_then_sees_what_its_one_role_allows(@TempDir Path folder) throws Exception {
         try (Browser browser = Browser.start();
                 LocalCluster cluster = LocalCluster.start(folder);
