@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,8 +29,8 @@ final class Fleet implements AutoCloseable {
 
     static final int GROUP = 10;
 
-    /** How many programs start at a time. */
-    private static final int MAX_JOINING_INSTANCES = 1000;
+    /** The programs that start at a time have so many instances together. */
+    private static final int MAX_JOINING_INSTANCES = 500;
 
     private final List<Endpoint> members;
 
@@ -43,11 +44,7 @@ final class Fleet implements AutoCloseable {
 
     private final Map<ByteString, Change> changes = new ConcurrentHashMap<>();
 
-    private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
-
-    private final AtomicInteger lostInstances = new AtomicInteger();
-
-    private final AtomicInteger leasesGivenUp = new AtomicInteger();
+    private final Map<String, Integer> troubles = new ConcurrentHashMap<>();
 
     /** Owned by the loop, like the next field. */
     private int started;
@@ -69,7 +66,7 @@ final class Fleet implements AutoCloseable {
             String next = "service-" + (number / GROUP + 1) % (size / GROUP) + "-0";
             programs.add(new Program(this, number, own, List.of(next, COMMON)));
         }
-        int atOnce = Math.max(1, MAX_JOINING_INSTANCES / instancesEach);
+        int atOnce = Math.max(1, MAX_JOINING_INSTANCES / Math.max(GROUP, instancesEach));
         loop.execute(() -> IntStream.range(0, atOnce).forEach(each -> startNext()));
     }
 
@@ -131,30 +128,15 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    void onRefused(String reason) {
-        refusals.merge(reason, 1, Integer::sum);
+    void countTrouble(String what) {
+        troubles.merge(what, 1, Integer::sum);
     }
 
-    void onInstanceLost() {
-        lostInstances.incrementAndGet();
-    }
-
-    void onLeaseGivenUp() {
-        leasesGivenUp.incrementAndGet();
-    }
-
-    /** Returns how often the registry has deleted an instance of the fleet. */
-    int lostInstances() {
-        return lostInstances.get();
-    }
-
-    /** Returns how often a program had no renewal for a whole TTL, and registered again. */
-    int leasesGivenUp() {
-        return leasesGivenUp.get();
-    }
-
-    Map<String, Integer> refusals() {
-        return refusals;
+    /** Returns what went wrong since the last call, and how often. */
+    Map<String, Integer> takeTroubles() {
+        Map<String, Integer> taken = new TreeMap<>();
+        troubles.keySet().forEach(what -> taken.put(what, troubles.remove(what)));
+        return taken;
     }
 
     Endpoint member(int number) {

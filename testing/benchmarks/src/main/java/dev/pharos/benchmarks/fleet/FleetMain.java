@@ -106,6 +106,7 @@ public final class FleetMain {
         try (Fleet fleet = new Fleet(members, programs, each, Duration.ofSeconds(options.number("ttl", 10)))) {
             await(fleet.joined());
             print(programs + " programs with " + programs * each + " instances have joined, s", secondsSince(start));
+            printTroubles(fleet);
             Map<String, Step> steps = new LinkedHashMap<>();
             steps.put("idle", unused -> idle());
             steps.put("changes", this::changes);
@@ -116,12 +117,14 @@ public final class FleetMain {
             for (Map.Entry<String, Step> step : steps.entrySet()) {
                 if (options.chooses("only", step.getKey())) {
                     step.getValue().run(fleet);
+                    printTroubles(fleet);
                 }
             }
-            print("instances that the registry has lost", fleet.lostInstances());
-            print("programs that had to register again", fleet.leasesGivenUp());
-            fleet.refusals().forEach((reason, count) -> print("calls that failed: " + reason, count));
         }
+    }
+
+    private static void printTroubles(Fleet fleet) {
+        fleet.takeTroubles().forEach(FleetMain::print);
     }
 
     private interface Step {
@@ -245,8 +248,7 @@ public final class FleetMain {
         }
         long start = System.nanoTime();
         cluster.nodes().forEach(MemberProcess::start);
-        cluster.awaitOneLeader();
-        print("all members killed and started: they serve after, s", secondsSince(start));
+
         print("all members killed and started: all programs are current after, s", reachAll(fleet, start));
         awaitExpiries(fleet);
     }
@@ -254,7 +256,6 @@ public final class FleetMain {
     /** A lease that wasn't renewed in time ends within this. */
     private static void awaitExpiries(Fleet fleet) throws InterruptedException {
         TimeUnit.SECONDS.sleep(fleet.ttl().toSeconds() + 5);
-        print("instances lost so far", fleet.lostInstances());
     }
 
     private static void await(CompletableFuture<?> future) throws Exception {

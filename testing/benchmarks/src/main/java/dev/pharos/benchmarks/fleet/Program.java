@@ -133,7 +133,7 @@ final class Program {
         fleet.loop().schedule(delayMillis, () -> {
             renewPeriodically(fleet.ttl().toMillis() / 3);
             if (lease != 0 && System.nanoTime() - renewedAt > fleet.ttl().toNanos()) {
-                fleet.onLeaseGivenUp();
+                fleet.countTrouble("no renewal for a whole TTL, so the program registers again");
                 replaceLease();
             } else if (connection != null) {
                 connection.renew();
@@ -262,7 +262,7 @@ final class Program {
         private void onAnswers(ByteBuffer bytes) {
             for (Answer answer : parse(AnswerBatch.parser(), bytes).getAnswersList()) {
                 if (answer.getCode() != 0 || answer.getDeclined()) {
-                    fleet.onRefused(answer.getDeclined() ? "declined" : answer.getMessage());
+                    fleet.countTrouble("a call has failed: " + answer.getMessage());
                     fail();
                     return;
                 }
@@ -384,7 +384,7 @@ final class Program {
 
         private void onWatchResponse(WatchResponse response) {
             if (response.getCanceled()) {
-                fleet.onRefused(response.getCancelReason());
+                fleet.countTrouble("a watch has failed: " + response.getCancelReason());
                 fail();
             } else if (response.getCreated()) {
                 liveWatches++;
@@ -410,7 +410,7 @@ final class Program {
                     hasUnreported = true;
                 }
             } else if (event.getType() == Event.EventType.DELETE) {
-                fleet.onInstanceLost();
+                fleet.countTrouble("the registry has lost an instance");
             }
         }
 
