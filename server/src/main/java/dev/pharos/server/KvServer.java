@@ -122,6 +122,10 @@ public final class KvServer implements AutoCloseable {
     private final ActiveStore store;
     private final WatchHub watchHub;
     private final EventLoops eventLoops;
+
+    /** Apart from those of clients: each hop of Raft would otherwise wait for all requests that have arrived. */
+    private final EventLoops peerLoops;
+
     private final V2PeerStatistics peerStatistics = new V2PeerStatistics();
     private final DeletionLog deletions = new DeletionLog();
     private final MemberContext member;
@@ -193,7 +197,9 @@ public final class KvServer implements AutoCloseable {
         this.watchHub = resources.register(startWatchHub());
         // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
-        this.eventLoops = clientResources.register(startEventLoops());
+        int processors = Runtime.getRuntime().availableProcessors();
+        this.peerLoops = clientResources.register(EventLoops.start(Math.max(1, processors / 4), "peers"));
+        this.eventLoops = clientResources.register(EventLoops.start(Math.max(2, processors), "clients"));
 
         PeerNetwork network = resources.register(startPeerNetwork(bootstrap.identity()));
         PeerMembershipSync membership =
@@ -202,7 +208,9 @@ public final class KvServer implements AutoCloseable {
                 new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
         checkBeforeStart(bootstrap, peerHashes);
         membership.follow(store.replicatedState().cluster().state());
-        this.member = startRaftNode(bootstrap, raftStorage, network, membership);
+        LeadershipListener leadership = new LeadershipListener(
+                store.replicatedState().leases(), options.raft().election(), metrics, log, onFailure);
+        this.member = startRaftNode(bootstrap, raftStorage, network, membership, leadership);
 
         this.authenticator = resources.register(new Authenticator(member, options.security(), log));
         ClientApiFactory apis = createServices(membership, peerClient);
@@ -218,7 +226,15 @@ public final class KvServer implements AutoCloseable {
         MetricsBindings.bind(metrics, member, options);
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
+        startLeaseExpiry(leadership);
         startPromotion(sources);
+    }
+
+    /** Only now: after a restart of all members, the time of their start must not count against the leases. */
+    private void startLeaseExpiry(LeadershipListener leadership) {
+        leadership.servingStarted();
+        Future<?> unused = LeaseReaper.start(
+                store.replicatedState().leases(), new LeaseProposer(member), pools.leases(), System::nanoTime);
     }
 
     private void followAuthentication() {
@@ -259,11 +275,7 @@ public final class KvServer implements AutoCloseable {
         return WatchHub.start(
                 store.history(),
                 componentOptions.watches(),
-                WatchHubContext.of(MetricsBindings.watchListener(metrics), onFailure));
-    }
-
-    private static EventLoops startEventLoops() {
-        return EventLoops.start(Math.max(2, Runtime.getRuntime().availableProcessors()), "clients");
+                WatchHubContext.of(MetricsBindings.watchListener(metrics), onFailure, () -> eventLoops.awaitTasks()));
     }
 
     private PeerNetwork startPeerNetwork(LogIdentity identity) {
@@ -284,7 +296,7 @@ public final class KvServer implements AutoCloseable {
         return PeerNetwork.start(
                 self,
                 connectionOptions,
-                new PeerDialer(eventLoops, connectionOptions.dialTimeout(), tls.peers()),
+                new PeerDialer(peerLoops, connectionOptions.dialTimeout(), tls.peers()),
                 SnapshotTransferAdapter.ports(store, receivedSnapshots, peerLimits.maxSnapshotHeaderBytes()),
                 listener);
     }
@@ -310,10 +322,11 @@ public final class KvServer implements AutoCloseable {
 
     /** Starts applying committed entries. */
     private MemberContext startRaftNode(
-            Bootstrap bootstrap, RaftStorage raftStorage, PeerNetwork network, PeerMembershipSync membership) {
-        LeaseStore leases = store.replicatedState().leases();
-        LeadershipListener leadership =
-                new LeadershipListener(leases, options.raft().election(), metrics, log, onFailure);
+            Bootstrap bootstrap,
+            RaftStorage raftStorage,
+            PeerNetwork network,
+            PeerMembershipSync membership,
+            LeadershipListener leadership) {
         peerStatistics.setLeaderSince(leadership::leaderSince);
 
         RaftNode<AppliedResult> node = resources.register(RaftNodeFactory.builder(
@@ -333,14 +346,12 @@ public final class KvServer implements AutoCloseable {
         receivedSnapshots.removeAll();
         long memberId = bootstrap.identity().memberId();
         SingleVoterElection.start(node, memberId, pools.timer());
-        MemberContext context = new MemberContext(
+        return new MemberContext(
                 node,
                 createProposer(node, memberId),
                 new LinearizableReads(node, memberId, MetricsBindings.readCallbacks(metrics)),
                 store::replicatedState,
                 new OperationMetricsRecorder(metrics));
-        Future<?> unused = LeaseReaper.start(leases, new LeaseProposer(context), pools.leases(), System::nanoTime);
-        return context;
     }
 
     private KvStateMachine createStateMachine(LeadershipListener leadership, PeerMembershipSync membership) {
@@ -389,7 +400,7 @@ public final class KvServer implements AutoCloseable {
                 peerApi);
         var admission = new PeerEndpoints.Admission(tls.peers(), connectionLimits.peers(), peerLimits.budget());
         resources.register(PeerEndpoints.open(
-                componentOptions, eventLoops, router.withRaft(network.requestHandler()), admission, log));
+                componentOptions, peerLoops, router.withRaft(network.requestHandler()), admission, log));
     }
 
     /** Returns when the cluster knows this member's name and client URLs, and a cluster version is set. */

@@ -14,7 +14,7 @@ import java.util.function.Function;
  */
 final class RenewalBatcher {
 
-    private static final long INTERVAL_MILLIS = 40;
+    private static final long INTERVAL_MILLIS = 100;
 
     /** Keeps a batch below the size that members accept from each other. */
     private static final int MAX_BATCH = 4096;

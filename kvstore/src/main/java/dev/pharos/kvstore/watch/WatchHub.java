@@ -33,6 +33,12 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     private static final long MIN_QUEUED_BYTES = 1 << 20;
     private static final int HEAP_SHARE_PER_READ = 4;
 
+    /**
+     * The hub is much faster than the connections' threads. If it ran ahead, renewals would wait behind its responses,
+     * and changes that it could have sent together would each have their own.
+     */
+    private static final int MAX_UNWRITTEN_EVENTS = 1000;
+
     /** How long clients may need to come back after a restart or an election has ended their streams. */
     private static final long RETURN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -140,6 +146,7 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     private void runLoop() {
         try {
             boolean more = false;
+            long writtenEvents = 0;
             while (!tasks.isClosed()) {
                 for (Consumer<WatchEngine> task : tasks.take(timeout(more))) {
                     task.accept(engine);
@@ -147,6 +154,10 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
                 takeChanges();
                 engine.tick(context.nanoClock().getAsLong());
                 more = engine.turn();
+                if (engine.sentEvents() - writtenEvents >= MAX_UNWRITTEN_EVENTS) {
+                    context.awaitWritten().run();
+                    writtenEvents = engine.sentEvents();
+                }
             }
         } catch (InterruptedException unexpected) {
             Thread.currentThread().interrupt();

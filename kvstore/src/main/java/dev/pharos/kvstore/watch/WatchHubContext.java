@@ -13,10 +13,17 @@ import java.util.random.RandomGenerator;
  * @param random only used on the hub's thread
  * @param onFailure called when the hub stops because of a bug or an unreadable history. The hub ends its streams
  *     itself.
+ * @param awaitWritten waits until the threads of the connections have handled what the sinks were given
  */
 public record WatchHubContext(
-        LongSupplier nanoClock, RandomGenerator random, WatchMetricsListener metrics, Consumer<Throwable> onFailure) {
-    public static WatchHubContext of(WatchMetricsListener metrics, Consumer<Throwable> onFailure) {
-        return new WatchHubContext(System::nanoTime, new SplittableRandom(), metrics, onFailure);
+        LongSupplier nanoClock,
+        RandomGenerator random,
+        WatchMetricsListener metrics,
+        Consumer<Throwable> onFailure,
+        Runnable awaitWritten) {
+
+    public static WatchHubContext of(
+            WatchMetricsListener metrics, Consumer<Throwable> onFailure, Runnable awaitWritten) {
+        return new WatchHubContext(System::nanoTime, new SplittableRandom(), metrics, onFailure, awaitWritten);
     }
 }

@@ -90,7 +90,8 @@ final class MemberUnderTest implements AutoCloseable {
                             @Override
                             public void gauges(Gauges now) {}
                         },
-                        failures::add));
+                        failures::add,
+                        () -> {}));
         this.machine =
                 new KvStateMachine(state.state(), state, new Listeners(hub, term -> {}), MembershipRules.defaults());
         this.membership = machine.recovered().membership();

@@ -43,7 +43,8 @@ class WatchHubTest {
         return WatchHub.start(
                 of,
                 options,
-                new WatchHubContext(clock::get, new SplittableRandom(1), WatchMetricsListener.NONE, failures::add));
+                new WatchHubContext(
+                        clock::get, new SplittableRandom(1), WatchMetricsListener.NONE, failures::add, () -> {}));
     }
 
     private static void await(BooleanSupplier condition) {

@@ -52,6 +52,29 @@ class WatchLaggingTest {
     }
 
     @Test
+    void a_crowd_gets_waiting_revisions_in_one_response_and_its_slow_member_loses_none() {
+        WatchEngineHarness bench = new WatchEngineHarness();
+        List<Client> crowd =
+                IntStream.range(0, 300).mapToObj(i -> bench.client()).toList();
+        crowd.forEach(client -> client.create(prefix("a")));
+        crowd.forEach(client -> client.sink.take());
+        Client slow = crowd.get(0);
+        slow.sink.fillUp();
+
+        IntStream.range(0, 5).forEach(i -> bench.batchQueue.put(bench.history.put("a" + i, "")));
+        bench.settle();
+        slow.makeRoom(10);
+
+        assertThat(crowd).allSatisfy(client -> {
+            List<WatchResponse> responses = client.sink.take();
+            assertThat(responses)
+                    .singleElement()
+                    .matches(response -> response.getHeader().getRevision() == 6);
+            assertThat(revisions(responses)).isEqualTo(range(2, 6));
+        });
+    }
+
+    @Test
     void a_slow_stream_does_not_delay_others() {
         WatchEngineHarness bench = new WatchEngineHarness(NOTHING_RECENT);
         Client slow = bench.slowClient();

@@ -19,6 +19,7 @@ import io.netty.channel.unix.UnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -28,10 +29,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** The event loops that all listeners of a server share. Uses epoll where it is available. */
+/** Event loops that listeners and connections share. Uses epoll where it is available. */
 public final class EventLoops implements AutoCloseable {
     private static final long CLOSE_MILLIS = 2_000;
 
@@ -88,6 +90,17 @@ public final class EventLoops implements AutoCloseable {
         Optional<IterationTasks> tasks = iterationTasks.get();
         tasks.ifPresent(current -> current.add(task));
         return tasks.isPresent();
+    }
+
+    /** Waits until each loop has run the tasks that it has now, but at most a few seconds. Not for these loops. */
+    public void awaitTasks() {
+        List<Future<?>> markers = new ArrayList<>();
+        try {
+            group.forEach(loop -> markers.add(loop.submit(() -> {})));
+        } catch (RejectedExecutionException closed) {
+            return;
+        }
+        markers.forEach(marker -> marker.awaitUninterruptibly(CLOSE_MILLIS));
     }
 
     private Optional<IterationTasks> tasksOfThisThread() {

@@ -8,8 +8,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Sends new events to synced watchers, one revision at a time. Owned by the hub's thread. */
+/**
+ * Sends new events to synced watchers, one revision at a time. After a revision that goes to a crowd, those that are
+ * waiting go with it, because a response costs much more than a further event in it. Owned by the hub's thread.
+ */
 final class SyncedDelivery {
+    private static final int CROWD = 256;
+
     private final EventFeed feed;
     private final WatcherRegistry registry;
     private final EventSender sender;
@@ -82,45 +87,44 @@ final class SyncedDelivery {
         List<SharedEvent> events = span.events();
         int start = 0;
         while (start < events.size()) {
-            long revision = events.get(start).revision();
-            int end = start + 1;
-            while (end < events.size() && events.get(end).revision() == revision) {
-                end++;
-            }
-            collect(events.subList(start, end), revision);
-            send(revision);
-            start = end;
+            long first = events.get(start).revision();
+            long last;
+            do {
+                last = events.get(start).revision();
+                while (start < events.size() && events.get(start).revision() == last) {
+                    collect(events.get(start++));
+                }
+            } while (matched.size() >= CROWD && start < events.size());
+            send(first, last);
         }
         feed.setDispatched(span.through());
     }
 
-    private void collect(List<SharedEvent> events, long revision) {
-        for (SharedEvent event : events) {
-            registry.index.match(event.key(), range -> {
-                WatchStreamState stream = range.stream;
-                if (stream.synced && stream.main.cursor <= revision && range.collect(event)) {
-                    matched.add(range);
-                }
-            });
-        }
+    private void collect(SharedEvent event) {
+        registry.index.match(event.key(), range -> {
+            WatchStreamState stream = range.stream;
+            if (stream.synced && stream.main.cursor <= event.revision() && range.collect(event)) {
+                matched.add(range);
+            }
+        });
     }
 
-    private void send(long revision) {
+    private void send(long first, long last) {
         long compactRevision = feed.history.compactRevision();
         for (WatchedRange range : matched) {
             WatchStreamState stream = range.stream;
             for (Watcher watcher = range.first(); watcher != null; watcher = watcher.next) {
                 if (watcher.group == stream.main) {
-                    send(watcher, revision, compactRevision);
+                    send(watcher, last, compactRevision);
                 }
             }
             range.clear();
         }
         matched.clear();
         for (WatchStreamState stream : blocked) {
-            stream.main.advanceTo(revision);
+            stream.main.advanceTo(first);
             stream.splitUndelivered();
-            stream.markUnsynced(revision + 1);
+            stream.markUnsynced(last + 1);
             registry.updateSlowWatchers(stream);
         }
         blocked.clear();

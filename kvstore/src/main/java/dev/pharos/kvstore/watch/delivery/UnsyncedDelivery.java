@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * streams, and sends it to all groups whose position is within the span. Owned by the hub's thread.
  */
 final class UnsyncedDelivery {
-    /** The maximum number of groups that receive a span together. */
-    private static final int MAX_GROUPS_PER_SPAN = 256;
+    /** How many groups receive a span together. When a fleet reconnects, each of its watchers is a group. */
+    private static final int MAX_GROUPS_PER_SPAN = 4096;
 
     /** Up to this number of watchers, their ranges are tested one by one instead of using the index. */
     private static final int MAX_WATCHERS_WITHOUT_INDEX = 64;

@@ -33,6 +33,8 @@ public final class WatchEngine {
     private final WatcherRegistration registration;
     private final ProgressNotifier progress;
     private final WatchMetricsListener metrics;
+    private long sentEvents;
+
     private Gauges lastGauges = new Gauges(0, 0, 0, 0);
 
     public WatchEngine(
@@ -184,6 +186,7 @@ public final class WatchEngine {
     private void report() {
         long sent = sender.drainSentCount();
         if (sent > 0) {
+            sentEvents += sent;
             metrics.eventsSent(sent);
         }
         Gauges now = gauges();
@@ -191,6 +194,11 @@ public final class WatchEngine {
             lastGauges = now;
             metrics.gauges(now);
         }
+    }
+
+    /** Returns how many events all turns have sent. */
+    public long sentEvents() {
+        return sentEvents;
     }
 
     /** Returns the current values of the gauges. */

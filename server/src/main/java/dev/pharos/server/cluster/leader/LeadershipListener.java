@@ -86,6 +86,11 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         }
     }
 
+    /** Starts all leases again, because their programs couldn't reach this member until now. */
+    public synchronized void servingStarted() {
+        promoteLeasesIfLeading();
+    }
+
     /**
      * Starts lease expiry once this leader has applied everything that earlier leaders said about leases. All leases
      * are extended by an election timeout, because nobody could renew them during the election.

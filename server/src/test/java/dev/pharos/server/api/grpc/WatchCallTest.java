@@ -53,7 +53,9 @@ class WatchCallTest {
         backend = Backend.open(home, new BackendOptions(4 << 20, 4 << 20, 2));
         store = MvccStore.open(backend, StoreOptions.defaults(), LeaseAttachmentListener.IGNORED);
         hub = WatchHub.start(
-                store, WatchHubOptions.defaults(), WatchHubContext.of(WatchMetricsListener.NONE, failure::set));
+                store,
+                WatchHubOptions.defaults(),
+                WatchHubContext.of(WatchMetricsListener.NONE, failure::set, () -> {}));
     }
 
     @AfterEach
@@ -142,7 +144,7 @@ class WatchCallTest {
 
     private ServerCall.Listener<WatchRequest> watch(FakeServerCall serverCall) {
         WatchCall call = new WatchCall(serverCall, () -> ORIGIN);
-        call.start(hub.openStream(call, WatchStreamOptions.defaults()));
+        call.start(hub.openStream(call, WatchStreamOptions.defaults()), () -> {});
         ServerCall.Listener<WatchRequest> requests = call.requestListener();
         requests.onMessage(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("a")))
