@@ -6,6 +6,7 @@ import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import org.xbill.DNS.Type;
 
 /** DNS with a registry that is too large to be copied. */
 @Timeout(120)
+@Tag("long")
 final class OnDemandTest {
 
     private static final String INSTANCE = "{host:'10.0.0.%d',ports:{p:1},metadata:{node:'far'},tags:['blue']}";

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that the agent passes on, and the commands that replace etcd's proxies. */
 @Timeout(240)
+@Tag("long")
 final class ProxyForwardingTest {
     @TempDir
     Path folder;
@@ -267,7 +268,6 @@ final class ProxyForwardingTest {
     }
 
     @Test
-    @Tag("long")
     void the_gateway_skips_members_that_are_down_and_closes_with_its_member() throws Exception {
         String address = "127.0.0.1:" + TestAgent.freePort();
         try (LocalCluster cluster = LocalCluster.start(folder);
@@ -298,7 +298,6 @@ final class ProxyForwardingTest {
     }
 
     @Test
-    @Tag("long")
     void a_renewal_that_the_cluster_holds_up_does_not_hold_up_other_clients() throws Exception {
         CountDownLatch isBlocked = new CountDownLatch(1);
         Server member = NettyServerBuilder.forAddress(TestAgent.loopback(0))

@@ -168,8 +168,8 @@ public final class ClientBuilder {
 
     /**
      * Sets whether the client uses what Pharos has in addition to etcd's API: short calls share one long-lived stream,
-     * and the server waits for locks, confirms watches and acknowledges drains. That is cheaper, and on by default. Turn
-     * it off behind a gRPC proxy that limits the duration of streams. With etcd, the setting has no effect.
+     * and the server waits for locks, confirms watches and acknowledges drains. That is cheaper, and on by default.
+     * Turn it off behind a gRPC proxy that limits the duration of streams. With etcd, the setting has no effect.
      */
     public ClientBuilder multiplexing(boolean isEnabled) {
         isMultiplexing = isEnabled;

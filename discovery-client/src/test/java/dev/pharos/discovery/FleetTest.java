@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What programs cost a cluster of three members. */
 @Timeout(120)
+@Tag("long")
 final class FleetTest {
 
     /** Longer than the test may take, so a drain that ends wasn't ended by its timeout. */
@@ -100,7 +101,7 @@ final class FleetTest {
     }
 
     private List<ConsumerAck> parsedAcks() {
-        return acks().stream().map(pair -> ConsumerAck.parse(pair.value())).toList();
+        return acks().stream().map(pair -> ConsumerAck.parse(pair.value().toUtf8())).toList();
     }
 
     private void awaitFollowers(int count) {
@@ -220,7 +221,6 @@ final class FleetTest {
     }
 
     @Test
-    @Tag("long")
     void an_idle_program_stays_current_without_a_call() {
         List<String> calls = new CopyOnWriteArrayList<>();
         DiscoveryClient program = own(DiscoveryClient.of(own(counted(new AtomicInteger(), calls))));
@@ -238,7 +238,6 @@ final class FleetTest {
     }
 
     @Test
-    @Tag("long")
     void a_member_writes_its_acknowledgements_again_when_they_are_lost() {
         follow(cluster.member(1).endpoint());
         awaitFollowers(1);

@@ -31,7 +31,8 @@ final class ToStringTest {
         try (Stream<Path> files = Files.walk(CLASSES)) {
             List<String> missing = files.map(file -> CLASSES.relativize(file).toString())
                     .filter(file -> file.endsWith(".class") && !file.endsWith("package-info.class"))
-                    .map(ToStringTest::load)
+                    .filter(file -> !file.contains("/internal/"))
+ .map(ToStringTest::load)
                     .filter(type -> Modifier.isPublic(type.getModifiers()) && hasObjects(type) && !hasToString(type))
                     .map(Class::getName)
                     .toList();

@@ -22,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class ConnectionTest extends ApplicationFixture {
     private static final String EMBEDDED = "pharos.embedded.enabled=true";
     private static final String ANY_PORT = "pharos.embedded.port=0";
@@ -29,7 +30,6 @@ class ConnectionTest extends ApplicationFixture {
     static class NoBeans {}
 
     @Test
-    @Tag("long")
     void the_embedded_server_keeps_its_data_and_serves_the_import(@TempDir Path folder) {
         String[] properties = {EMBEDDED, ANY_PORT, "pharos.embedded.data-dir=" + folder, "spring.config.import=pharos:"
         };
@@ -43,7 +43,6 @@ class ConnectionTest extends ApplicationFixture {
     }
 
     @Test
-    @Tag("long")
     void a_failed_start_stops_the_embedded_server(@TempDir Path folder) {
         String data = "pharos.embedded.data-dir=" + folder;
         try (ConfigurableApplicationContext first = start(NoBeans.class, EMBEDDED, ANY_PORT, data)) {

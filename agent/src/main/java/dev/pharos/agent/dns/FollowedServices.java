@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which services of a registry the agent follows: all while the registry is small, and otherwise those that were
- * asked for. So what an agent costs doesn't grow with the fleet. The copies are on disk, too.
+ * Decides which services of a registry the agent follows: all while the registry is small, and otherwise those that
+ * were asked for. So what an agent costs doesn't grow with the fleet. The copies are on disk, too.
  *
  * <p>Thread-safe. Catalogs are opened and closed one at a time, on callback threads.
  */

@@ -140,8 +140,10 @@ public final class HealthMonitor implements AutoCloseable {
         if (closed) {
             return;
         }
+        // In this order, because a first result may arrive in between.
+        boolean isComplete = isInitialized || runners.stream().allMatch(HealthCheckRunner::hasResult);
         List<HealthCheckState> checks = states();
-        if (!isInitialized && !runners.stream().allMatch(HealthCheckRunner::hasResult)) {
+        if (!isComplete) {
             state = new HealthState(Health.FAILING, checks);
             return;
         }

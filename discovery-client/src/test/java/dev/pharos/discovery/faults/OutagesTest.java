@@ -1,5 +1,7 @@
 package dev.pharos.discovery.faults;
 
+import dev.pharos.testkit.await.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
@@ -173,11 +175,10 @@ final class OutagesTest {
                 cluster.member(0).stop();
                 DurableDirectories.remove(data);
                 copy(backup, data);
-                CompletableFuture<Void> lost = whenState(RegistrationState.LOST, b);
                 cluster.member(0).start();
-                lost.join();
+                // The backup has the lease that both share, so only the watch of its key tells b that it is missing.
+                Await.until(() -> client.kv().get("discovery/orders/instances/b").isPresent());
                 b.registered().join();
-                assertThat(client.kv().get("discovery/orders/instances/b")).isPresent();
                 try (Registration c = register(discovery, "c")) {
                     ServiceSnapshot all = SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c"));
                     assertThat(all.preserved()).isEmpty();

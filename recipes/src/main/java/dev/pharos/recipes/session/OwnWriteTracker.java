@@ -88,6 +88,12 @@ final class OwnWriteTracker {
         leases.removeIf(earlier -> earlier != lease);
     }
 
+    /** Called when the store's revisions have gone back. A key that was taken over isn't taken over again. */
+    void forgetRevisions() {
+        writtenAt = Math.min(writtenAt, 1);
+        overwrittenAt = 0;
+    }
+
     /** Whether no later deletion, or write by somebody else, is known. */
     boolean isNewerThanForeignWrites(long revision) {
         return revision > overwrittenAt;

@@ -45,7 +45,9 @@ public final class PersistentKey implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
-    /** How long {@link #retire} looks out for a write that had no response. Servers give up on a request much earlier. */
+    /**
+     * How long {@link #retire} looks out for a write that had no response. Servers give up on a request much earlier.
+     */
     private static final long LATE_WRITE_SECONDS = 60;
 
     private final Client client;
@@ -72,7 +74,9 @@ public final class PersistentKey implements AutoCloseable {
     /** Whether a write, or the backoff after one, is under way. */
     private boolean writing;
 
-    private boolean needsDeletion;
+    private boolean hasSnapshot;
+
+private boolean needsDeletion;
 
     private boolean hasUnansweredWrite;
 
@@ -257,6 +261,12 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     private synchronized void onBatch(WatchBatch batch) {
+        if (batch.origin() == Origin.SNAPSHOT && hasSnapshot) {
+            // The cluster was restored from a backup, which may have the lease but not the last write.
+            tracker.forgetRevisions();
+            rewrite(PersistentKeyState.PENDING);
+        }
+        hasSnapshot |= batch.origin() == Origin.SNAPSHOT;
         if (batch.origin() == Origin.SNAPSHOT
                 && batch.events().isEmpty()
                 && tracker.recordForeignWrite(batch.revision())) {

@@ -11,8 +11,8 @@ public final class CallHeaders {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * The watch stream is to get a progress notification for all its watches every {@link #CONFIRMATION_INTERVAL}, if it
-     * has been sent everything that the cluster had committed just before. etcd ignores this.
+     * The watch stream is to get a progress notification for all its watches every {@link #CONFIRMATION_INTERVAL}, if
+     * it has been sent everything that the cluster had committed just before. etcd ignores this.
      */
     public static final Metadata.Key<String> CONFIRMATIONS =
             Metadata.Key.of("pharos-confirmations", Metadata.ASCII_STRING_MARSHALLER);

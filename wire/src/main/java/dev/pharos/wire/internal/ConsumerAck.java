@@ -22,8 +22,8 @@ public record ConsumerAck(long revision, int followers, int holding) {
     }
 
     /** Parses a stored acknowledgement. A malformed one counts as up to date, so that nobody waits for it. */
-    public static ConsumerAck parse(Bytes value) {
-        Matcher parts = FORMAT.matcher(value.toUtf8());
+    public static ConsumerAck parse(String value) {
+        Matcher parts = FORMAT.matcher(value);
         if (!parts.matches()) {
             return of(Long.MAX_VALUE, false);
         }

@@ -48,7 +48,7 @@ public final class RegistryReader {
 
     public FollowerSummary followers(String service) {
         List<ConsumerAck> all = kv.get(Get.prefix(keys.consumerAckPrefix(service))).keyValues().stream()
-                .map(pair -> ConsumerAck.parse(pair.value()))
+                .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
                 .toList();
         return new FollowerSummary(
                 all.stream().mapToLong(ConsumerAck::followers).sum(),

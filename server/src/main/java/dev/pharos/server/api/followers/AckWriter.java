@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the keys of this member's groups of followers up to date, with one transaction at a time. They are attached to a
- * lease of the member, which exists while there are followers. So they outlast a member that dies by as long as its
+ * Keeps the keys of this member's groups of followers up to date, with one transaction at a time. They are attached to
+ * a lease of the member, which exists while there are followers. So they outlast a member that dies by as long as its
  * followers have to find another one.
  *
  * <p>Thread-safe: guarded by this object's monitor, which also guards the groups.

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Tells the watch streams that ask for it that they are current, see {@link CallHeaders#CONFIRMATIONS}. So a fleet costs
- * a few linearizable reads a second, where each of its caches would otherwise make its own. The streams take turns, so
- * that no event waits behind the notifications of all. Thread-safe.
+ * Tells the watch streams that ask for it that they are current, see {@link CallHeaders#CONFIRMATIONS}. So a fleet
+ * costs a few linearizable reads a second, where each of its caches would otherwise make its own. The streams take
+ * turns, so that no event waits behind the notifications of all. Thread-safe.
  */
 public final class WatchConfirmations {
 

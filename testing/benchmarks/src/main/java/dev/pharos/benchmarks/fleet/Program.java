@@ -47,9 +47,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends what a program with a {@code DiscoveryClient} sends, at a fraction of its cost: it keeps its instances registered
- * with one lease, watches their keys, follows some services, and acknowledges their drains. Unlike the real client, it
- * opens a new connection whenever a stream ends. Owned by the thread of the loop.
+ * Sends what a program with a {@code DiscoveryClient} sends, at a fraction of its cost: it keeps its instances
+ * registered with one lease, watches their keys, follows some services, and acknowledges their drains. Unlike the real
+ * client, it opens a new connection whenever a stream ends. Owned by the thread of the loop.
  */
 final class Program {
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Tag("long")
 final class PemFilesTest {
     private static final Path OPENSSL = Path.of("/usr/bin/openssl");
     private static final String SUBJECTS = "dns:localhost";
@@ -47,7 +48,6 @@ final class PemFilesTest {
 
     @ParameterizedTest
     @CsvSource({"RSA, RSA PRIVATE KEY", "EC, EC PRIVATE KEY"})
-    @Tag("long")
     void a_key_in_a_traditional_format_is_read(String algorithm, String title)
             throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.isExecutable(OPENSSL), "skipped: " + OPENSSL + " is not installed");
