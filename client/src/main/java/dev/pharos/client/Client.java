@@ -155,7 +155,11 @@ public final class Client implements AutoCloseable {
                 channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED))));
     }
 
-    /** @hidden */
+    /**
+     * Returns the prefix of all keys, for calls that have no method here.
+     *
+     * @hidden
+     */
     @Internal
     public Namespace namespace() {
         return namespace;

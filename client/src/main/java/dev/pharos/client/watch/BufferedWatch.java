@@ -102,6 +102,9 @@ final class BufferedWatch implements Consumer<WatchNotification> {
         if (wasCreated && header.getRevision() + 1 < notification.watch().nextRevision()) {
             execute(session::checkRevision);
         }
+        if (wasCreated) {
+            execute(session::onResumed);
+        }
         epoch = current;
         wasCreated = true;
     }

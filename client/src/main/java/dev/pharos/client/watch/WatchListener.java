@@ -15,6 +15,12 @@ public interface WatchListener {
     default void onProgress(long revision) {}
 
     /**
+     * The watch has been resumed on a new stream. No event is lost by that, unless the cluster was restored from a
+     * backup in a way that the client can't notice: with its old ID, and with at least as many revisions by now.
+     */
+    default void onResumed() {}
+
+    /**
      * The watch has ended, because the servers rejected it or the client was closed. Not called after
      * {@link Watcher#close}.
      */

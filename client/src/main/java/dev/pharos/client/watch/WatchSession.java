@@ -175,6 +175,10 @@ final class WatchSession {
         onNotification(progress);
     }
 
+    void onResumed() {
+        listener.onResumed();
+    }
+
     OptionalLong confirmedAt() {
         return confirmedAt;
     }

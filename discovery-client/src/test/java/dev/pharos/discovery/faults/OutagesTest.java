@@ -1,7 +1,5 @@
 package dev.pharos.discovery.faults;
 
-import dev.pharos.testkit.await.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
@@ -16,6 +14,7 @@ import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -177,7 +176,8 @@ final class OutagesTest {
                 copy(backup, data);
                 cluster.member(0).start();
                 // The backup has the lease that both share, so only the watch of its key tells b that it is missing.
-                Await.until(() -> client.kv().get("discovery/orders/instances/b").isPresent());
+                Await.until(
+                        () -> client.kv().get("discovery/orders/instances/b").isPresent());
                 b.registered().join();
                 try (Registration c = register(discovery, "c")) {
                     ServiceSnapshot all = SnapshotWaiter.awaitAvailable(view, Set.of("a", "b", "c"));

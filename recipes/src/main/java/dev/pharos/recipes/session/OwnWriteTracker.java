@@ -88,6 +88,10 @@ final class OwnWriteTracker {
         leases.removeIf(earlier -> earlier != lease);
     }
 
+    long writtenAt() {
+        return writtenAt;
+    }
+
     /** Called when the store's revisions have gone back. A key that was taken over isn't taken over again. */
     void forgetRevisions() {
         writtenAt = Math.min(writtenAt, 1);

@@ -2,16 +2,19 @@ package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
@@ -76,7 +79,7 @@ public final class PersistentKey implements AutoCloseable {
 
     private boolean hasSnapshot;
 
-private boolean needsDeletion;
+    private boolean needsDeletion;
 
     private boolean hasUnansweredWrite;
 
@@ -88,7 +91,17 @@ private boolean needsDeletion;
         this.tracker = tracker;
         this.value = value;
         this.callbacks = client.dispatcher().serialExecutor();
-        this.watcher = client.watchAsync(WatchOptions.key(tracker.key()).withInitialState(), this::onBatch);
+        this.watcher = client.watchAsync(WatchOptions.key(tracker.key()).withInitialState(), new WatchListener() {
+            @Override
+            public void onEvents(WatchBatch batch) {
+                onBatch(batch);
+            }
+
+            @Override
+            public void onResumed() {
+                verify();
+            }
+        });
         this.leaseSubscription = session.addListener(new SessionListener() {
             @Override
             public void onLeaseGranted(KeepAliveLease granted) {
@@ -260,11 +273,34 @@ private boolean needsDeletion;
         }
     }
 
+    /** The cluster may have been restored from a backup that has the lease, but not the last write. */
+    private synchronized void verify() {
+        long writtenAt = tracker.writtenAt();
+        if (writtenAt == 0 || state == PersistentKeyState.CLOSED || released.isDone()) {
+            return;
+        }
+        client.kv().async().get(Get.key(tracker.key()).keysOnly()).whenComplete((found, failure) -> {
+            if (failure == null) {
+                if (found.first()
+                        .filter(pair -> pair.modRevision() >= writtenAt)
+                        .isEmpty()) {
+                    onRestored();
+                }
+            } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isTransient()) {
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, callbacks)
+                        .execute(this::verify);
+            }
+        });
+    }
+
+    private synchronized void onRestored() {
+        tracker.forgetRevisions();
+        rewrite(PersistentKeyState.PENDING);
+    }
+
     private synchronized void onBatch(WatchBatch batch) {
         if (batch.origin() == Origin.SNAPSHOT && hasSnapshot) {
-            // The cluster was restored from a backup, which may have the lease but not the last write.
-            tracker.forgetRevisions();
-            rewrite(PersistentKeyState.PENDING);
+            onRestored();
         }
         hasSnapshot |= batch.origin() == Origin.SNAPSHOT;
         if (batch.origin() == Origin.SNAPSHOT

@@ -210,6 +210,13 @@ final class Program {
                 onLease();
             }
             watches.forEach(this::watch);
+            if (hasJoined) {
+                // The real client checks that the cluster wasn't restored without its keys.
+                instances.forEach(instance -> call(
+                        KVGrpc.getRangeMethod(),
+                        RangeRequest.newBuilder().setKey(instance.key).setKeysOnly(true),
+                        found -> {}));
+            }
         }
 
         private void fail() {
