@@ -101,7 +101,9 @@ final class FleetTest {
     }
 
     private List<ConsumerAck> parsedAcks() {
-        return acks().stream().map(pair -> ConsumerAck.parse(pair.value().toUtf8())).toList();
+        return acks().stream()
+                .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
+                .toList();
     }
 
     private void awaitFollowers(int count) {

@@ -32,7 +32,7 @@ final class ToStringTest {
             List<String> missing = files.map(file -> CLASSES.relativize(file).toString())
                     .filter(file -> file.endsWith(".class") && !file.endsWith("package-info.class"))
                     .filter(file -> !file.contains("/internal/"))
- .map(ToStringTest::load)
+                    .map(ToStringTest::load)
                     .filter(type -> Modifier.isPublic(type.getModifiers()) && hasObjects(type) && !hasToString(type))
                     .map(Class::getName)
                     .toList();

@@ -107,6 +107,8 @@ import java.util.function.Consumer;
 public final class KvServer implements AutoCloseable {
     private static final Duration DATA_DIR_LOCK_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+
     private final ServerOptions options;
     private final ComponentOptions componentOptions;
     private final ServerLog log;
@@ -197,9 +199,9 @@ public final class KvServer implements AutoCloseable {
         this.watchHub = resources.register(startWatchHub());
         // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
-        int processors = Runtime.getRuntime().availableProcessors();
-        this.peerLoops = clientResources.register(EventLoops.start(Math.max(1, processors / 4), "peers"));
-        this.eventLoops = clientResources.register(EventLoops.start(Math.max(2, processors), "clients"));
+
+        this.peerLoops = clientResources.register(EventLoops.start(Math.max(1, PROCESSORS / 4), "peers"));
+        this.eventLoops = clientResources.register(EventLoops.start(Math.max(2, PROCESSORS), "clients"));
 
         PeerNetwork network = resources.register(startPeerNetwork(bootstrap.identity()));
         PeerMembershipSync membership =
@@ -208,22 +210,19 @@ public final class KvServer implements AutoCloseable {
                 new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
         checkBeforeStart(bootstrap, peerHashes);
         membership.follow(store.replicatedState().cluster().state());
-        LeadershipListener leadership = new LeadershipListener(
-                store.replicatedState().leases(), options.raft().election(), metrics, log, onFailure);
+        LeadershipListener leadership = createLeadershipListener();
         this.member = startRaftNode(bootstrap, raftStorage, network, membership, leadership);
 
         this.authenticator = resources.register(new Authenticator(member, options.security(), log));
         ClientApiFactory apis = createServices(membership, peerClient);
         WebConsole console = resources.register(apis.createConsole(dataDir, tls, peerClient, deletions));
-        MemberHealthAdapter health =
-                new MemberHealthAdapter(member, options.raft().election().multipliedBy(2));
+        MemberHealthAdapter health = createHealth();
         openPeerEndpoints(console.withReports(apis.services().peerApi()), health, network);
         restoreCheck.awaitRestoredPeer();
         network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient);
         followAuthentication();
         startLeaderTasks(apis.services(), membership, peerHashes);
-        MetricsBindings.bind(metrics, member, options);
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
@@ -318,6 +317,15 @@ public final class KvServer implements AutoCloseable {
                 throw new ServerStartException(reason);
             });
         }
+    }
+
+    private MemberHealthAdapter createHealth() {
+        return new MemberHealthAdapter(member, options.raft().election().multipliedBy(2));
+    }
+
+    private LeadershipListener createLeadershipListener() {
+        return new LeadershipListener(
+                store.replicatedState().leases(), options.raft().election(), metrics, log, onFailure);
     }
 
     /** Starts applying committed entries. */
@@ -426,6 +434,7 @@ public final class KvServer implements AutoCloseable {
             WebConsole console,
             MemberHealthAdapter health,
             ResourceCloser clientResources) {
+        MetricsBindings.bind(metrics, member, options);
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
         GrpcServerConfig grpc = apis.createGrpc(watchHub, log);

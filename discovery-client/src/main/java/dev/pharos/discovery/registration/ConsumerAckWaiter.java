@@ -52,7 +52,8 @@ final class ConsumerAckWaiter implements WatchListener {
         for (WatchEvent event : batch.events()) {
             if (event.isPut()) {
                 acknowledged.put(
-                        event.key(), ConsumerAck.parse(event.keyValue().value().toUtf8()).revision());
+                        event.key(),
+                        ConsumerAck.parse(event.keyValue().value().toUtf8()).revision());
             } else {
                 acknowledged.remove(event.key());
             }

@@ -107,7 +107,9 @@ final class DiscoveryMetricsTest {
             assertThat(discovery.health().problems(LIMIT)).isEmpty();
             CompletableFuture<Void> acknowledged = new CompletableFuture<>();
             Watcher watcher = client.watch(WatchOptions.prefix("discovery.followers/lost/"), batch -> {
-                if (ConsumerAck.parse(batch.events().get(0).keyValue().value().toUtf8()).holding() > 0) {
+                if (ConsumerAck.parse(batch.events().get(0).keyValue().value().toUtf8())
+                                .holding()
+                        > 0) {
                     acknowledged.complete(null);
                 }
             });

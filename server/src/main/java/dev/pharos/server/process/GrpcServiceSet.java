@@ -90,8 +90,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new KvOperations.KvLimits(options.service().limits().maxTxnOps(), responseMemory),
                 pools.readers());
         RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
-        LeaseProposer leaseProposer = new LeaseProposer(member);
-        LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), leaseProposer);
+        LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), new LeaseProposer(member));
         this.snapshots = new SnapshotStreamer(() -> Backup.of(store.backend()), member.listener()::snapshotSent);
         MaintenanceOperations maintenance = new MaintenanceOperations(
                 member,
@@ -116,23 +115,12 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new HashKvRequestHandler(clusterId, maintenance),
                 new DowngradeRequestHandler(clusterId, downgrades),
                 hub);
-        this.followers = new FollowerService(
-                kv,
-                leases,
-                hub,
-                context.peers(),
-                context.callMemory(),
-                options.service().limits().maxTxnOps());
-        unused = pools.timer().scheduleWithFixedDelay(followers::tick, 1, 1, TimeUnit.SECONDS);
+        this.followers = startFollowers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
                 kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
-                new WatchService(
-                                hub,
-                                () -> responseOrigin(member),
-                                WatchConfirmations.start(member.reads(), pools.timer()))
-                        .definition(),
+                startWatches(member, hub, pools).definition(),
                 this.leases.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
@@ -143,6 +131,21 @@ public final class GrpcServiceSet implements AutoCloseable {
                 followers.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
+    }
+
+    private static FollowerService startFollowers(
+            KvOperations kv, LeaseOperations leases, WatchHub hub, ServiceContext context) {
+        int maxTxnOperations =
+                context.componentOptions().options().service().limits().maxTxnOps();
+        FollowerService service =
+                new FollowerService(kv, leases, hub, context.peers(), context.callMemory(), maxTxnOperations);
+        Future<?> unused = context.pools().timer().scheduleWithFixedDelay(service::tick, 1, 1, TimeUnit.SECONDS);
+        return service;
+    }
+
+    private static WatchService startWatches(MemberContext member, WatchHub hub, WorkerPools pools) {
+        return new WatchService(
+                hub, () -> responseOrigin(member), WatchConfirmations.start(member.reads(), pools.timer()));
     }
 
     private static ResponseOrigin responseOrigin(MemberContext member) {

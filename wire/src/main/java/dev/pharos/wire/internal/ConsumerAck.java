@@ -1,6 +1,5 @@
 package dev.pharos.wire.internal;
 
-import dev.pharos.wire.value.Bytes;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
