@@ -70,7 +70,9 @@ final class CoreState {
 
     void elapse(int ticks) {
         clock.elapse(ticks);
-        stalls.timePassed();
+        if (ticks > 0) {
+            stalls.timePassed();
+        }
         ticksSinceLeaderHeard =
                 Math.min(ticksSinceLeaderHeard + ticks, options.timing().electionTicks());
     }

@@ -61,6 +61,21 @@ class LeaderTest {
     }
 
     @Test
+    void a_busy_leader_is_not_taken_for_stalled_within_a_tick() {
+        driver.propose("x");
+        driver.ready();
+        driver.core().step(IncomingMessages.accepted(2, 1, 2));
+        driver.core().step(IncomingMessages.accepted(3, 1, 2));
+
+        for (int turn = 0; turn < 100; turn++) {
+            driver.core().elapse(0);
+        }
+        driver.core().tick();
+
+        assertThat(driver.propose("y")).isInstanceOf(ProposalOutcome.Appended.class);
+    }
+
+    @Test
     void appends_are_pipelined() {
         driver.propose("x");
         driver.ready();
