@@ -10,11 +10,25 @@ import java.util.List;
  * The expiry of each lease on the leader, for one term: created when the member becomes leader and dropped when it
  * steps down.
  *
+ * <p><b>Grace.</b> After a restart of all members, a large fleet needs longer than a TTL to connect again. So in the
+ * first minutes of a term, no lease expires while a crowd renews late. Each late renewal buys only a moment.
+ *
  * <p>Guarded by the lock of {@link LeaseStore}.
  */
 final class LeaseDeadlines {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int SLOT_BITS = 28;
+
+    /** What a late renewal buys: the grace lasts while twenty of them arrive each second. */
+    private static final long GRACE_PER_LEASE_NANOS = SECOND_NANOS / 20;
+
+    /** The first twenty buy nothing. */
+    private static final long CROWD_NANOS = 20 * GRACE_PER_LEASE_NANOS;
+
+    private static final long MAX_GRACE_AHEAD_NANOS = 10 * SECOND_NANOS;
+
+    /** After the start of the term. */
+    private static final long END_OF_GRACE_NANOS = 180 * SECOND_NANOS;
 
     private final long term;
     private final long startNanos;
@@ -30,6 +44,11 @@ final class LeaseDeadlines {
      * they are renewed: it could be applied after the clearing entry, and nobody would notice.
      */
     private final BitSet clearing = new BitSet();
+
+    /** The current or last period of grace, since the start of the term. */
+    private long graceFrom;
+
+    private long graceUntil = -CROWD_NANOS;
 
     LeaseDeadlines(LeaseTable leases, long term, long nowNanos) {
         this.term = term;
@@ -91,7 +110,24 @@ final class LeaseDeadlines {
     }
 
     boolean isExpired(int slot, long nowNanos) {
-        return wheel.expiry(slot) <= nanosSinceStart(nowNanos);
+        return wheel.expiry(slot) <= expiredUpTo(nowNanos);
+    }
+
+    /** Stands still during a grace, so what had expired before stays expired. */
+    private long expiredUpTo(long nowNanos) {
+        long now = nanosSinceStart(nowNanos);
+        return now < graceUntil ? graceFrom : now;
+    }
+
+    /** Clients renew when two thirds of the TTL are left. With less than one third, they have missed a renewal. */
+    private void countIfLate(int slot, long nowNanos) {
+        long now = nanosSinceStart(nowNanos);
+        if (now < END_OF_GRACE_NANOS
+                && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 3) {
+            graceFrom = now < graceUntil ? graceFrom : now;
+            long bought = Math.max(now - CROWD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
+            graceUntil = Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, END_OF_GRACE_NANOS));
+        }
     }
 
     boolean needsCheckpointClear(int slot) {
@@ -103,6 +139,7 @@ final class LeaseDeadlines {
     }
 
     void renew(int slot, long nowNanos) {
+        countIfLate(slot, nowNanos);
         clearing.clear(slot);
         wheel.renew(slot, addSeconds(nanosSinceStart(nowNanos), leases.ttlSeconds(slot)));
     }
@@ -111,13 +148,15 @@ final class LeaseDeadlines {
     void extend(int slot, long nowNanos) {
         long expiry = addSeconds(nanosSinceStart(nowNanos), leases.ttlSeconds(slot));
         if (!isExpired(slot, nowNanos) && expiry > wheel.expiry(slot)) {
+            countIfLate(slot, nowNanos);
             wheel.renew(slot, expiry);
         }
     }
 
     /** Returns whole seconds, rounded toward zero; negative if the lease expired at least a second ago. */
     long remainingSeconds(int slot, long nowNanos) {
-        return (wheel.expiry(slot) - nanosSinceStart(nowNanos)) / SECOND_NANOS;
+        long seconds = (wheel.expiry(slot) - nanosSinceStart(nowNanos)) / SECOND_NANOS;
+        return isExpired(slot, nowNanos) ? seconds : Math.max(0, seconds);
     }
 
     long expiry(int slot) {
@@ -125,7 +164,7 @@ final class LeaseDeadlines {
     }
 
     int[] pollExpired(long nowNanos, int max) {
-        return wheel.pollExpired(nanosSinceStart(nowNanos), max);
+        return wheel.pollExpired(expiredUpTo(nowNanos), max);
     }
 
     void putBack(int slot, long nowNanos) {

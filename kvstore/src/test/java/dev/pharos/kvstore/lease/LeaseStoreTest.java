@@ -13,13 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseStoreTest {
-    private final LeaseStore book =
-            new LeaseStore(LeaseOptions.of(2, Checkpoints.ON), new ManualClock(), Runnable::run);
+    private final ManualClock clock = new ManualClock();
+
+    private final LeaseStore book = new LeaseStore(LeaseOptions.of(2, Checkpoints.ON), clock, Runnable::run);
 
     @Test
     void a_ttl_below_the_minimum_is_raised() {
@@ -113,6 +115,39 @@ class LeaseStoreTest {
         assertThat(book.leadingTerm()).isEmpty();
         book.attach(Bytes.fromUtf8("k"), 2);
         assertThat(book.keysOf(1)).isEmpty();
+    }
+
+    /** Renews the first leases of a new leader's, one after the other. Returns how many were still alive. */
+    private long comeBack(int leases, int renewed, Duration pause) {
+        LongStream.rangeClosed(1, leases).forEach(id -> book.grant(id, 10));
+        book.promote(Duration.ZERO, 1);
+        long alive = 0;
+        for (int id = 1; id <= renewed; id++) {
+            clock.advance(pause);
+            book.pollExpired(1, leases);
+            alive += book.renew(id) instanceof LeaseRenewalResult.Renewed ? 1 : 0;
+        }
+        return alive;
+    }
+
+    @Test
+    void a_new_leader_lets_no_lease_expire_while_a_crowd_comes_back() {
+        assertThat(comeBack(6001, 6000, Duration.ofMillis(10))).isEqualTo(6000);
+        assertThat(book.timeToLive(6001)).contains(new TimeToLive(10, 0));
+
+        clock.advance(Duration.ofSeconds(11));
+
+        assertThat(book.pollExpired(1, 10_000)).contains(6001L);
+    }
+
+    @Test
+    void a_few_late_renewals_hold_up_no_expiry() {
+        assertThat(comeBack(100, 100, Duration.ofMillis(300))).isEqualTo(33);
+    }
+
+    @Test
+    void a_crowd_holds_up_expiries_for_three_minutes_at_most() {
+        assertThat(comeBack(7000, 7000, Duration.ofMillis(30))).isEqualTo(5999);
     }
 
     @Test
