@@ -31,6 +31,8 @@ final class ItemDispatcher {
     private static final int MAX_CLAIMS = 32;
     private static final int MAX_CHOICES = 8;
 
+    private static final int MAX_READ = 64;
+
     /** After this time every waiting process reads the queue itself, in case the one that watches it is paused. */
     private static final long MIN_POLL_MILLIS = 2_000;
 
@@ -99,7 +101,7 @@ final class ItemDispatcher {
         }
         then(
                 lease,
-                granted -> then(storage.readClaimable(), items -> {
+                granted -> then(storage.readClaimable(Math.min(MAX_READ, MAX_CHOICES * pending.size())), items -> {
                     if (items.free().isEmpty()) {
                         pending.forEach(TakeRequest::expireIfLate);
                         await(items);

@@ -2,6 +2,7 @@ package dev.pharos.recipes.queue;
 
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -25,11 +26,17 @@ record QueueKeys(String name) {
      * @param revision a revision of the store from just before the item is added
      */
     static String id(int priority, long revision) {
-        return String.format("%03d.%016d.%s", priority, revision, randomToken());
+        return padded(priority, 3) + "." + padded(revision, 16) + "." + randomToken();
     }
 
     static String randomToken() {
-        return String.format("%016x", ThreadLocalRandom.current().nextLong());
+        return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    /** Unlike a format, this has the same digits in every locale. */
+    private static String padded(long number, int digits) {
+        String text = Long.toString(number);
+        return "0".repeat(Math.max(0, digits - text.length())) + text;
     }
 
     /** Items that are waiting or claimed. The values are those of the items. */
@@ -39,6 +46,12 @@ record QueueKeys(String name) {
 
     String itemKey(String id) {
         return itemsPrefix() + id;
+    }
+
+    /** The items that have the priority of this id, and don't come before it. */
+    KeyRange samePriorityFrom(String id) {
+        Bytes priority = Bytes.fromUtf8(itemKey(id.substring(0, id.indexOf('.') + 1)));
+        return KeyRange.from(Bytes.fromUtf8(itemKey(id)), KeyRange.prefixEnd(priority));
     }
 
     /** Claims, each bound to the lease of the consumer. */
@@ -62,7 +75,7 @@ record QueueKeys(String name) {
 
     /** @param due in milliseconds since 1970 */
     String delayedPrefix(String id, long due) {
-        return delayedPrefix() + String.format("%014d.%s", Math.min(due, MAX_DUE), id);
+        return delayedPrefix() + padded(Math.min(due, MAX_DUE), 14) + "." + id;
     }
 
     static long dueMillis(String delayedId) {

@@ -21,9 +21,6 @@ import java.util.concurrent.CompletableFuture;
  * items: of the first N + 1 items, at most N are claimed if there are N claims. For one read at a time.
  */
 final class QueueStorage {
-    /** The maximum number of free items per read. */
-    private static final int MAX_FREE = 64;
-
     /** The maximum number of due items that are moved at once. */
     private static final int MAX_MOVED = 16;
 
@@ -41,33 +38,33 @@ final class QueueStorage {
         this.keys = context.keys();
     }
 
-    /** Reads the claimable items, after making due ones available. */
-    CompletableFuture<ClaimableItems> readClaimable() {
+    /** Reads the claimable items, at most so many, after making due ones available. */
+    CompletableFuture<ClaimableItems> readClaimable(int max) {
         Txn request = Txn.of(
                 Get.prefix(keys.claimsPrefix()).keysOnly(),
-                Get.prefix(keys.itemsPrefix()).keysOnly().limit(claims + MAX_FREE),
+                Get.prefix(keys.itemsPrefix()).keysOnly().limit(claims + max),
                 Get.prefix(keys.delayedPrefix()).keysOnly().limit(1),
                 Get.prefix(keys.idleQueue() + "/").countOnly());
-        return context.kv().commit(request).thenCompose(this::evaluate);
+        return context.kv().commit(request).thenCompose(response -> evaluate(response, max));
     }
 
-    private CompletableFuture<ClaimableItems> evaluate(TxnResult response) {
+    private CompletableFuture<ClaimableItems> evaluate(TxnResult response, int max) {
         Set<String> claimed = Set.copyOf(ids(response.get(0), keys.claimsPrefix()));
         claims = claimed.size();
         List<String> free = ids(response.get(1), keys.itemsPrefix()).stream()
                 .filter(id -> !claimed.contains(id))
-                .limit(MAX_FREE)
+                .limit(max)
                 .toList();
         long nextDue = ids(response.get(2), keys.delayedPrefix()).stream()
                 .mapToLong(QueueKeys::dueMillis)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
         if (nextDue <= System.currentTimeMillis()) {
-            return moveDue().thenCompose(moved -> readClaimable());
+            return moveDue().thenCompose(moved -> readClaimable(max));
         }
         boolean isIncomplete = free.isEmpty() && response.get(1).hasMore();
         return isIncomplete
-                ? readClaimable()
+                ? readClaimable(max)
                 : CompletableFuture.completedFuture(new ClaimableItems(
                         response.revision(), free, nextDue, response.get(3).count()));
     }

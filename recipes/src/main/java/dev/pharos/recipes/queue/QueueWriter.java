@@ -12,10 +12,10 @@ import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.value.Bytes;
+import java.util.Deque;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * Adds items to a queue, several at a time.
  *
  * <p><b>Order.</b> An id starts with a revision that was read before. If one addition ended before another one started,
- * its revision is lower. Producers need no coordination.
+ * its revision is lower. Producers need no coordination. A busy producer saves the read: it takes the revision of its
+ * last addition, on the condition that no later item is in the queue.
  *
  * <p><b>Capacity.</b> Each addition to a bounded queue writes one key, with a condition on its version that tolerates
  * other additions: if there was space for N items when the version was V, there is still space while the version is
@@ -41,7 +42,7 @@ final class QueueWriter {
     private final long capacity;
 
     /** One marker for each addition that was ever pending at the same time. */
-    private final Queue<ProducerMarker> markers = new ConcurrentLinkedQueue<>();
+    private final Deque<ProducerMarker> markers = new ConcurrentLinkedDeque<>();
 
     /** Completes when the last call that waits for space is done. */
     private final AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>(completed());
@@ -73,16 +74,19 @@ final class QueueWriter {
 
     /** Completes with false if there is no space. */
     private CompletableFuture<Boolean> tryAdd(QueueItem item) {
-        return context.session()
-                .tryLeaseAsync()
-                .thenCompose(lease -> context.commitWithRetries(lease, view()).thenCompose(response -> {
-                    TxnResult view = response.value();
-                    return space(view) <= 0
+        return context.session().tryLeaseAsync().thenCompose(lease -> {
+            ProducerMarker marker = takeMarker(lease);
+            if (marker.isRecent()
+                    && !context.options().isBounded()
+                    && item.delay().isZero()) {
+                return append(item, lease, marker);
+            }
+            markers.push(marker);
+            return context.commitWithRetries(lease, view())
+                    .thenCompose(view -> space(view.value()) <= 0
                             ? CompletableFuture.completedFuture(false)
-                            : write(item, lease, view)
-                                    .thenCompose(
-                                            added -> added ? CompletableFuture.completedFuture(true) : tryAdd(item));
-                }));
+                            : write(item, lease, view.value()));
+        });
     }
 
     /** Calls that wait for space form a queue, and only the first one polls. */
@@ -131,20 +135,37 @@ final class QueueWriter {
                 : capacity;
     }
 
-    /** Completes with false if others have used the space since. */
+    /** Adds the item without a read. A failure changes the marker, so that no late copy of the request can succeed. */
+    private CompletableFuture<Boolean> append(QueueItem item, KeepAliveLease lease, ProducerMarker marker) {
+        String id = QueueKeys.id(item.priority(), marker.revision());
+        Txn ifLast = Txn.when(Compare.absent(keys.itemKey(id)).forAll(keys.samePriorityFrom(id)))
+                .then(marker.put(id), put(item, id))
+                .otherwise(marker.put(""));
+        ProducerMarker sent = marker.sentNow();
+        return context.commitWithRetries(lease, marker.ifUnchanged(ifLast)).thenCompose(response -> {
+            TxnResult result = response.value();
+            if (result.succeeded() && !result.txn(0).succeeded()) {
+                markers.push(sent.withRevision(result.revision()));
+                return write(item, lease, result);
+            }
+            return isApplied(response, id, sent) ? CompletableFuture.completedFuture(true) : tryAdd(item);
+        });
+    }
+
+    /** @param view from after the start of the addition; of a queue without a bound, only its revision is used */
     private CompletableFuture<Boolean> write(QueueItem item, KeepAliveLease lease, TxnResult view) {
         String id = QueueKeys.id(item.priority(), view.revision());
-        ProducerMarker marker = newMarker(lease);
-        Txn addition = Txn.when(marker.isUnchanged())
-                .then(marker.put(id), put(item, id))
-                .otherwise(marker.read());
+        ProducerMarker marker = takeMarker(lease).sentNow();
+        Txn addition = marker.ifUnchanged(marker.put(id), put(item, id));
         if (context.options().isBounded()) {
             long version = view.get(0).first().map(KeyValue::version).orElse(0L);
             Bytes additions = Bytes.fromUtf8(keys.additionsKey());
             addition = addition.and(Compare.version(additions, Operator.LESS, version + space(view)))
                     .then(Put.of(additions, Bytes.EMPTY));
         }
-        return context.commitWithRetries(lease, addition).thenApply(response -> isApplied(response, id, marker));
+        return context.commitWithRetries(lease, addition)
+                .thenCompose(response ->
+                        isApplied(response, id, marker) ? CompletableFuture.completedFuture(true) : tryAdd(item));
     }
 
     private Put put(QueueItem item, String id) {
@@ -153,27 +174,28 @@ final class QueueWriter {
         return Put.of(Bytes.fromUtf8(key), item.value());
     }
 
-    private ProducerMarker newMarker(KeepAliveLease lease) {
+    private ProducerMarker takeMarker(KeepAliveLease lease) {
         ProducerMarker marker = markers.poll();
         while (marker != null && marker.lease() != lease.id()) {
             marker = markers.poll();
         }
-        return marker == null ? new ProducerMarker(keys.producerKey(QueueKeys.randomToken()), lease.id(), 0) : marker;
+        return marker == null
+                ? new ProducerMarker(keys.producerKey(QueueKeys.randomToken()), lease.id(), 0, 0)
+                : marker;
     }
 
     private boolean isApplied(RetryResult<TxnResult> response, String id, ProducerMarker marker) {
         TxnResult result = response.value();
         if (result.succeeded()) {
-            markers.add(marker.withRevision(result.revision()));
+            markers.push(marker.withRevision(result.revision()));
             return true;
         }
         Optional<KeyValue> current = result.get(0).first();
-        if (current.filter(written -> written.value().equals(Bytes.fromUtf8(id)))
-                .isPresent()) {
-            markers.add(marker.withRevision(current.get().modRevision()));
-            return true;
+        if (current.isPresent()) {
+            markers.push(marker.withRevision(current.get().modRevision()));
+            return current.get().value().equals(Bytes.fromUtf8(id));
         }
-        if (response.ambiguous() && !marker.isUnchangedIn(current)) {
+        if (response.ambiguous() && marker.revision() != 0) {
             throw RetryingCall.unknownOutcome(
                     "and the marker that shows whether the item was added has disappeared with its lease");
         }

@@ -2,6 +2,7 @@ package dev.pharos.recipes.topic;
 
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.value.Bytes;
+import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The keys of a topic. */
@@ -43,7 +44,7 @@ record TopicKeys(String name) {
     }
 
     private static String number(long segment) {
-        return String.format("%010d", segment);
+        return String.format(Locale.ROOT, "%010d", segment);
     }
 
     /**

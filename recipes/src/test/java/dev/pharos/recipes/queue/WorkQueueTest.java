@@ -80,6 +80,18 @@ final class WorkQueueTest {
     }
 
     @Test
+    void the_items_of_busy_producers_keep_their_order() throws InterruptedException {
+        List<String> all = IntStream.range(0, 30).mapToObj(Integer::toString).toList();
+        try (WorkQueue other = WorkQueue.of(session, name)) {
+            // The other producer overtakes the revision that the first one knows.
+            IntStream.range(0, all.size()).forEach(i -> (i % 3 == 0 ? queue : other).add(all.get(i)));
+        }
+
+        assertThat(takeAll()).isEqualTo(all);
+        assertThat(client.kv().get(Get.prefix(name + "/a/")).count()).isEqualTo(2);
+    }
+
+    @Test
     void lower_priorities_are_taken_first() throws InterruptedException {
         queue.add("ordinary");
         queue.add(QueueItem.of("last").withPriority(900));
