@@ -53,7 +53,7 @@ public final class SharedSessions {
     }
 
     private Shared openSession(Duration ttl) {
-        Shared shared = new Shared(Session.openRecovering(client, ttl));
+        Shared shared = new Shared(Session.openResuming(client, ttl));
         open.add(shared);
         return shared;
     }

@@ -28,6 +28,8 @@ final class OwnWriteTracker {
     /** The revision of the last confirmed write; 0 before. */
     private long writtenAt;
 
+    private long writtenWith;
+
     /** The revision of the last known deletion, or write by somebody else. */
     private long overwrittenAt;
 
@@ -85,7 +87,17 @@ final class OwnWriteTracker {
     /** Records a confirmed write. */
     void recordWrite(long lease, long revision) {
         writtenAt = revision;
+        writtenWith = lease;
         leases.removeIf(earlier -> earlier != lease);
+    }
+
+    /** Returns the lease of the last confirmed write. */
+    long writtenWith() {
+        return writtenWith;
+    }
+
+    boolean mayHaveWritten() {
+        return !leases.isEmpty();
     }
 
     long writtenAt() {

@@ -58,7 +58,7 @@ public final class PersistentKey implements AutoCloseable {
     private final Executor callbacks;
     private final List<Consumer<PersistentKeyState>> listeners = new CopyOnWriteArrayList<>();
 
-    /** Completes when nothing is left to write: the key was closed and deleted, or disappears with its lease. */
+    /** Completes when nothing is left to write: the key was closed and deleted, or the session has ended. */
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
     /** Completes when this object won't write any more. */
@@ -73,6 +73,9 @@ public final class PersistentKey implements AutoCloseable {
 
     private Bytes value;
     private @Nullable KeepAliveLease lease;
+
+    /** The lease that was lost while the key was present, if nothing else has happened to the key since; otherwise 0. */
+    private long presentWith;
 
     /** Whether a write, or the backoff after one, is under way. */
     private boolean writing;
@@ -178,10 +181,16 @@ public final class PersistentKey implements AutoCloseable {
     private synchronized void setLease(@Nullable KeepAliveLease newest) {
         lease = newest;
         if (state == PersistentKeyState.CLOSED) {
-            // The lease that was lost takes the key with it.
-            released.complete(null);
-        } else if (newest != null || state == PersistentKeyState.PRESENT) {
+            writeNow();
+        } else if (newest != null && newest.id() == presentWith) {
+            presentWith = 0;
+            setState(PersistentKeyState.PRESENT);
+            written.complete(tracker.writtenAt());
+        } else if (newest != null) {
             rewrite(PersistentKeyState.PENDING);
+        } else if (state == PersistentKeyState.PRESENT) {
+            rewrite(PersistentKeyState.PENDING);
+            presentWith = tracker.writtenWith();
         }
     }
 
@@ -192,6 +201,7 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     private void rewrite(PersistentKeyState next) {
+        presentWith = 0;
         if (state == PersistentKeyState.CLOSED || released.isDone()) {
             return;
         }
@@ -333,7 +343,13 @@ public final class PersistentKey implements AutoCloseable {
             watcher.close();
             finished.thenRun(() -> released.complete(null));
         }
-        Futures.awaitCompletion(finished, CLOSE_TIMEOUT);
+        if (hasLease()) {
+            Futures.awaitCompletion(finished, CLOSE_TIMEOUT);
+        }
+    }
+
+    private synchronized boolean hasLease() {
+        return lease != null;
     }
 
     /**
@@ -372,7 +388,8 @@ public final class PersistentKey implements AutoCloseable {
             watcher.close();
             leaseSubscription.close();
         });
-        if (lease == null) {
+        // A lost lease may be resumed, so a key that was written with it is deleted when there is a lease again.
+        if (lease == null && !tracker.mayHaveWritten()) {
             released.complete(null);
         }
         writeNow();

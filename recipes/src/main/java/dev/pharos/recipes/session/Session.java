@@ -7,6 +7,7 @@ import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ public final class Session implements AutoCloseable {
 
     private final Client client;
     private final Duration ttl;
-    private final boolean recovering;
+    private final OnLoss onLoss;
     private final Executor callbacks;
     private final List<SessionListener> listeners = new ArrayList<>();
 
@@ -56,10 +57,19 @@ public final class Session implements AutoCloseable {
 
     private boolean closed;
 
-    private Session(Client client, Duration ttl, boolean recovering) {
+    /** A lost lease that may still exist and is to be renewed again; 0 for none. Handed over like the backoff. */
+    private long resumable;
+
+    private enum OnLoss {
+        END,
+        REPLACE,
+        RESUME
+    }
+
+    private Session(Client client, Duration ttl, OnLoss onLoss) {
         this.client = client;
         this.ttl = ttl;
-        this.recovering = recovering;
+        this.onLoss = onLoss;
         this.callbacks = client.dispatcher().serialExecutor();
     }
 
@@ -71,7 +81,7 @@ public final class Session implements AutoCloseable {
      * @throws CallFailedException if no server grants a lease
      */
     public static Session open(Client client, Duration ttl) {
-        Session session = new Session(client, ttl, false);
+        Session session = new Session(client, ttl, OnLoss.END);
         session.onGranted(client.leases().keepAlive(ttl));
         return session;
     }
@@ -84,7 +94,23 @@ public final class Session implements AutoCloseable {
      * @param ttl how long a lease lives after the last renewal; whole seconds
      */
     public static Session openRecovering(Client client, Duration ttl) {
-        Session session = new Session(client, ttl, true);
+        return openWithoutWaiting(client, ttl, OnLoss.REPLACE);
+    }
+
+    /**
+     * Like {@link #openRecovering}, but goes on with a lost lease if the cluster still has it, as after a restart of
+     * all members. A fleet then needn't write all its keys again. Only for {@link PersistentKey}: a lock whose holder
+     * has given it up would stay for ever.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Session openResuming(Client client, Duration ttl) {
+        return openWithoutWaiting(client, ttl, OnLoss.RESUME);
+    }
+
+    private static Session openWithoutWaiting(Client client, Duration ttl, OnLoss onLoss) {
+        Session session = new Session(client, ttl, onLoss);
         session.requestLease();
         return session;
     }
@@ -173,12 +199,20 @@ public final class Session implements AutoCloseable {
 
     private void requestLease() {
         resetRequest();
-        client.leases().keepAliveAsync(ttl).whenComplete((granted, failure) -> {
+        CompletableFuture<KeepAliveLease> next = resumable == 0
+                ? client.leases().keepAliveAsync(ttl)
+                : client.leases().async().keepAlive(resumable);
+        next.whenComplete((granted, failure) -> {
             if (failure == null) {
                 backoff.reset();
                 onGranted(granted);
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
                 close();
+            } else if (resumable != 0
+                    && CompletionCause.of(failure) instanceof CallFailedException call
+                    && !call.isTransient()) {
+                resumable = 0;
+                requestLease();
             } else if (!isClosed()) {
                 onRequestFailed(CompletionCause.of(failure));
                 backoff.after(failure)
@@ -250,6 +284,7 @@ public final class Session implements AutoCloseable {
     }
 
     private void onLost(KeepAliveLease lostLease, LeaseLossReason reason) {
+        boolean recovering = onLoss != OnLoss.END;
         synchronized (this) {
             if (closed) {
                 return;
@@ -265,6 +300,7 @@ public final class Session implements AutoCloseable {
             }
         }
         if (recovering) {
+            resumable = onLoss == OnLoss.RESUME && reason == LeaseLossReason.NOT_RENEWED_IN_TIME ? lostLease.id() : 0;
             requestLease();
         }
     }

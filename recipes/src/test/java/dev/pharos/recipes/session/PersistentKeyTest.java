@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
+import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.DelayingProxy;
 import dev.pharos.server.embedded.LocalCluster;
@@ -13,11 +14,13 @@ import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +122,48 @@ final class PersistentKeyTest {
             assertThat(stored().lease())
                     .isNotEqualTo(first)
                     .isEqualTo(session.lease().id());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_resumed_lease_costs_only_the_writes_that_were_missed() {
+        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client behind = Client.connect(proxy.endpoint());
+                Session resuming = Session.openResuming(behind, Duration.ofSeconds(4));
+                PersistentKey unchanged = PersistentKey.start(resuming, "a", "1");
+                PersistentKey updated = PersistentKey.start(resuming, "updated", "1");
+                PersistentKey deleted = PersistentKey.start(resuming, "deleted", "1")) {
+            PersistentKey closed = PersistentKey.start(resuming, "closed", "1");
+            List<PersistentKey> keys = List.of(unchanged, updated, deleted, closed);
+            keys.forEach(key -> key.whenPresent().join());
+            KeyValue before = stored();
+            // In place of a cluster that restarts, and gives each lease its whole TTL again.
+            KeepAliveLease survivor = client.leases().keepAlive(before.lease());
+            proxy.block();
+            Await.until(() -> keys.stream().allMatch(key -> key.state() == PersistentKeyState.PENDING));
+
+            updated.update("2");
+            closed.close();
+            client.kv().delete("deleted");
+            proxy.heal();
+
+            assertThat(unchanged.whenPresent().join()).isEqualTo(before.modRevision());
+            updated.whenPresent().join();
+            assertThat(client.kv().get("updated").orElseThrow().value().toUtf8())
+                    .isEqualTo("2");
+            Await.until(() -> client.kv().get("closed").isEmpty()
+                    && client.kv().get("deleted").isPresent());
+            assertThat(stored()).isEqualTo(before);
+
+            proxy.block();
+            Await.until(() -> unchanged.state() == PersistentKeyState.PENDING);
+            survivor.stopRenewal();
+            client.leases().revoke(survivor.id());
+            proxy.heal();
+
+            unchanged.whenPresent().join();
+            assertThat(stored().lease()).isNotEqualTo(before.lease());
         }
     }
 

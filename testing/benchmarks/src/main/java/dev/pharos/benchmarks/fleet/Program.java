@@ -80,9 +80,6 @@ final class Program {
 
     private long lease;
 
-    /** When the last renewal was sent that had an answer. */
-    private long renewedAt;
-
     private boolean hasJoined;
 
     /** A watch of an own key, or of a service with the prefix of its acknowledgements. */
@@ -132,20 +129,10 @@ final class Program {
     private void renewPeriodically(long delayMillis) {
         fleet.loop().schedule(delayMillis, () -> {
             renewPeriodically(fleet.ttl().toMillis() / 3);
-            if (lease != 0 && System.nanoTime() - renewedAt > fleet.ttl().toNanos()) {
-                fleet.countTrouble("no renewal for a whole TTL, so the program registers again");
-                replaceLease();
-            } else if (connection != null) {
+            if (connection != null) {
                 connection.renew();
             }
         });
-    }
-
-    private void replaceLease() {
-        lease = 0;
-        if (connection != null && connection.isServing) {
-            connection.grant();
-        }
     }
 
     /** Changes the weight of the first instance, and returns its key. */
@@ -182,7 +169,7 @@ final class Program {
 
         private int liveWatches;
 
-        private long renewalSentAt;
+        private boolean isRenewing;
 
         private boolean isReporting;
 
@@ -279,13 +266,12 @@ final class Program {
         }
 
         void grant() {
-            long sentAt = System.nanoTime();
+
             call(
                     LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setTTL(fleet.ttl().toSeconds()),
                     bytes -> {
                         lease = parse(LeaseGrantResponse.parser(), bytes).getID();
-                        renewedAt = sentAt;
                         onLease();
                     });
         }
@@ -298,8 +284,8 @@ final class Program {
         }
 
         void renew() {
-            if (isServing && lease != 0 && renewalSentAt == 0) {
-                renewalSentAt = System.nanoTime();
+            if (isServing && lease != 0 && !isRenewing) {
+                isRenewing = true;
                 send(
                         LeaseGrpc.getLeaseKeepAliveMethod(),
                         NEEDS_LEADER,
@@ -310,13 +296,12 @@ final class Program {
 
         private void onRenewed(ByteBuffer bytes) {
             LeaseKeepAliveResponse response = parse(LeaseKeepAliveResponse.parser(), bytes);
-            long sentAt = renewalSentAt;
-            renewalSentAt = 0;
+            isRenewing = false;
             backoffMillis = RENEWAL_TICK_MILLIS;
-            if (response.getID() == lease && response.getTTL() > 0) {
-                renewedAt = sentAt;
-            } else if (response.getID() == lease) {
-                replaceLease();
+            if (response.getID() == lease && response.getTTL() <= 0) {
+                fleet.countTrouble("a lease has expired, so the program registers again");
+                lease = 0;
+                grant();
             }
         }
 
