@@ -8,7 +8,7 @@ import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.etcdnaming.EtcdNamingClient;
-import dev.pharos.discovery.internal.ConsumerAcks;
+import dev.pharos.discovery.internal.ConsumerAckReporter;
 import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.metrics.DiscoveryHealth;
 import dev.pharos.discovery.metrics.ServiceStats;
@@ -16,7 +16,6 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import java.time.Duration;
 import java.util.HashMap;
@@ -50,7 +49,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
     private final EtcdNamingClient etcdNaming;
     private final SharedSessions sessions;
 
-    private final ConsumerAcks acks;
+    private final ConsumerAckReporter acks;
 
     private DiscoveryClient(Client client, boolean ownsClient, DiscoveryOptions options) {
         this.client = client;
@@ -58,7 +57,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         this.options = options;
         this.keys = options.keys();
         this.sessions = new SharedSessions(client);
-        this.acks = new ConsumerAcks(client, sessions);
+        this.acks = new ConsumerAckReporter(client, sessions);
         this.etcdNaming =
                 new EtcdNamingClient(client, options.selfPreservation(), options.loadBalancer(), options.metrics());
     }
@@ -138,7 +137,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
             return () -> {};
         }
         String prefix = keys.consumerAckPrefix(service);
-        acks.set(prefix, ConsumerAck.of(0, false));
+        acks.add(prefix, ServiceSnapshot.EMPTY);
         Subscription unused = catalog.addListener(update -> acks.onChange(
                 prefix,
                 update.before().getOrDefault(service, ServiceSnapshot.EMPTY),

@@ -10,9 +10,10 @@ import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.discovery.catalog.ServiceView;
-import dev.pharos.discovery.internal.ConsumerAcks;
+import dev.pharos.discovery.internal.ConsumerAckReporter;
 import dev.pharos.discovery.internal.RegistryAccess;
 import dev.pharos.discovery.internal.SharedSessions;
+import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
@@ -173,9 +174,9 @@ final class FleetTest {
 
     @Test
     void a_proxy_may_follow_more_services_than_fit_into_a_request() {
-        ConsumerAcks proxy = own(new ConsumerAcks(client, new SharedSessions(client)));
+        ConsumerAckReporter proxy = own(new ConsumerAckReporter(client, new SharedSessions(client)));
 
-        IntStream.range(0, 1500).forEach(i -> proxy.set(ackPrefix + i + "/", ConsumerAck.of(7, false)));
+        IntStream.range(0, 1500).forEach(i -> proxy.add(ackPrefix + i + "/", ServiceSnapshot.EMPTY));
 
         awaitFollowers(1500);
         assertThat(acks()).allMatch(pair -> pair.key().toUtf8().contains("/member-"));

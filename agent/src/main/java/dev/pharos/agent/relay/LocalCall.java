@@ -27,7 +27,7 @@ public abstract class LocalCall extends ServerCall.Listener<byte[]> {
     protected LocalCall(ServerCall<byte[], byte[]> call, Metadata headers) {
         this.call = call;
         this.caller = Caller.of(headers);
-        this.requiresLeader = "true".equals(headers.get(CallHeaders.HAS_LEADER));
+        this.requiresLeader = CallHeaders.isSet(headers, CallHeaders.HAS_LEADER);
     }
 
     /** Releases what the call holds. Called once, whichever side has ended it. */

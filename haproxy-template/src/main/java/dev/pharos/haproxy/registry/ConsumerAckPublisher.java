@@ -1,10 +1,9 @@
 package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.Client;
-import dev.pharos.discovery.internal.ConsumerAcks;
+import dev.pharos.discovery.internal.ConsumerAckReporter;
 import dev.pharos.discovery.internal.SharedSessions;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import java.util.Map;
 
@@ -13,14 +12,14 @@ import java.util.Map;
  * wait. Not thread-safe.
  */
 final class ConsumerAckPublisher implements AutoCloseable {
-    private final ConsumerAcks acks;
+    private final ConsumerAckReporter acks;
 
     private final DiscoveryKeys keys;
 
     private Map<String, ServiceSnapshot> told = Map.of();
 
     ConsumerAckPublisher(Client client, DiscoveryKeys keys) {
-        this.acks = new ConsumerAcks(client, new SharedSessions(client));
+        this.acks = new ConsumerAckReporter(client, new SharedSessions(client));
         this.keys = keys;
     }
 
@@ -29,10 +28,7 @@ final class ConsumerAckPublisher implements AutoCloseable {
         services.forEach((service, snapshot) -> {
             ServiceSnapshot before = told.get(service);
             if (before == null) {
-                acks.set(
-                        keys.consumerAckPrefix(service),
-                        ConsumerAck.of(
-                                snapshot.revision(), !snapshot.preserved().isEmpty()));
+                acks.add(keys.consumerAckPrefix(service), snapshot);
             } else {
                 acks.onChange(keys.consumerAckPrefix(service), before, snapshot);
             }

@@ -67,7 +67,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private final FairBudget memory;
 
-    private final AckWriter acks;
+    private final FollowerAckWriter acks;
 
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
@@ -95,7 +95,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         this.hub = hub;
         this.peers = peers;
         this.memory = memory;
-        this.acks = new AckWriter(
+        this.acks = new FollowerAckWriter(
                 kv.onBehalfOf(Caller.named(AuthState.ROOT), Tenant.SERVER),
                 leases,
                 Math.min(MAX_OPERATIONS, maxTxnOperations));

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe: guarded by this object's monitor, which also guards the groups.
  */
-final class AckWriter {
+final class FollowerAckWriter {
 
     private static final long TTL_SECONDS = 10;
 
@@ -73,7 +73,7 @@ final class AckWriter {
     private int ticks;
 
     /** @param kv may write all keys; the followers' permissions are checked when they report */
-    AckWriter(KvOperations kv, LeaseOperations leases, int maxOperations) {
+    FollowerAckWriter(KvOperations kv, LeaseOperations leases, int maxOperations) {
         this.kv = kv;
         this.leases = leases;
         this.maxOperations = maxOperations;

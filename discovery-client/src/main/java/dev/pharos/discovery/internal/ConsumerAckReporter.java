@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 // The ignored futures belong to scheduled tasks and to the last stages of chains.
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class ConsumerAcks implements AutoCloseable {
+public final class ConsumerAckReporter implements AutoCloseable {
 
     private static final Duration OWN_TTL = Duration.ofSeconds(10);
 
@@ -105,17 +105,17 @@ public final class ConsumerAcks implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    public ConsumerAcks(Client client, SharedSessions sessions) {
+    public ConsumerAckReporter(Client client, SharedSessions sessions) {
         this.client = client;
         this.channel = client.rpc().channel();
         this.sessions = sessions;
         this.writesKeys = !channel.mayUseOwnCalls();
     }
 
-    /** Starts to follow a service, or replaces the acknowledgement. */
-    public void set(String prefix, ConsumerAck ack) {
+    /** Starts to follow a service, and acknowledges this state of it. */
+    public void add(String prefix, ServiceSnapshot snapshot) {
         execute(() -> {
-            acks.put(prefix, ack);
+            acks.put(prefix, ackOf(snapshot));
             if (use == null) {
                 chooseSession();
             }
@@ -128,15 +128,15 @@ public final class ConsumerAcks implements AutoCloseable {
         if (!before.draining().containsAll(after.draining())
                 || before.preserved().isEmpty() != after.preserved().isEmpty()) {
             execute(() -> {
-                if (acks.replace(
-                                prefix,
-                                ConsumerAck.of(
-                                        after.revision(), !after.preserved().isEmpty()))
-                        != null) {
+                if (acks.replace(prefix, ackOf(after)) != null) {
                     onChanged(prefix);
                 }
             });
         }
+    }
+
+    private static ConsumerAck ackOf(ServiceSnapshot snapshot) {
+        return ConsumerAck.of(snapshot.revision(), !snapshot.preserved().isEmpty());
     }
 
     public void remove(String prefix) {
@@ -311,7 +311,8 @@ public final class ConsumerAcks implements AutoCloseable {
 
         @Override
         public void onEnd(Optional<CallFailedException> failure) {
-            execute(() -> reopenLater(failure.filter(ConsumerAcks::isRefusal).isPresent()));
+            execute(() ->
+                    reopenLater(failure.filter(ConsumerAckReporter::isRefusal).isPresent()));
             if (isClosed) {
                 closed.complete(null);
             }
