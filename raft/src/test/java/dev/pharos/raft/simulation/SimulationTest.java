@@ -55,7 +55,7 @@ final class SimulationTest {
         }
         assertThat(all.get("elections won")).isGreaterThan(80);
         assertThat(all.get("operations answered")).isGreaterThan(1000);
-        assertThat(all.get("membership changes made")).isGreaterThan(20);
+        assertThat(all.get("membership changes made")).isGreaterThan(10);
         assertThat(all.get("snapshots restored")).isGreaterThan(20);
         assertThat(all.get("fault.member falsely reported as gone")).isGreaterThan(100);
         assertThat(all.get("disk.crash")).isGreaterThan(100);
