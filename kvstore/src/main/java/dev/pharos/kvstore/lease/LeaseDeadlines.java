@@ -27,8 +27,7 @@ final class LeaseDeadlines {
 
     private static final long MAX_GRACE_AHEAD_NANOS = 10 * SECOND_NANOS;
 
-    /** After the start of the term. */
-    private static final long END_OF_GRACE_NANOS = 180 * SECOND_NANOS;
+    private static final long MAX_GRACE_NANOS = 180 * SECOND_NANOS;
 
     private final long term;
     private final long startNanos;
@@ -50,10 +49,14 @@ final class LeaseDeadlines {
 
     private long graceUntil = -CROWD_NANOS;
 
+    /** Grows with the number of leases at the start of the term, so that a few clients can't keep a grace going. */
+    private final long lastGrace;
+
     LeaseDeadlines(LeaseTable leases, long term, long nowNanos) {
         this.term = term;
         this.startNanos = nowNanos;
         this.leases = leases;
+        this.lastGrace = Math.min(MAX_GRACE_NANOS, leases.size() * GRACE_PER_LEASE_NANOS);
         this.wheel = new ExpiryTimerWheel(leases.slotLimit());
     }
 
@@ -119,14 +122,13 @@ final class LeaseDeadlines {
         return now < graceUntil ? graceFrom : now;
     }
 
-    /** Clients renew when two thirds of the TTL are left. With less than one third, they have missed a renewal. */
+    /** A renewal is late in the last sixth of the TTL. Most clients renew after a third, and some after 80%. */
     private void countIfLate(int slot, long nowNanos) {
         long now = nanosSinceStart(nowNanos);
-        if (now < END_OF_GRACE_NANOS
-                && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 3) {
+        if (now < lastGrace && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 6) {
             graceFrom = now < graceUntil ? graceFrom : now;
             long bought = Math.max(now - CROWD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
-            graceUntil = Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, END_OF_GRACE_NANOS));
+            graceUntil = Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, lastGrace));
         }
     }
 

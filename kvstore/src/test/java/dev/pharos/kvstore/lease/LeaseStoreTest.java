@@ -146,8 +146,22 @@ class LeaseStoreTest {
     }
 
     @Test
+    void a_few_leases_that_are_always_late_hold_up_no_expiry() {
+        book.grant(0xdead, 20);
+        LongStream.rangeClosed(1, 100).forEach(id -> book.grant(id, 2));
+        book.promote(Duration.ZERO, 1);
+
+        for (int round = 0; round < 11; round++) {
+            clock.advance(Duration.ofMillis(1900));
+            LongStream.rangeClosed(1, 100).forEach(book::renew);
+        }
+
+        assertThat(book.pollExpired(1, 1000)).containsExactly(0xdeadL);
+    }
+
+    @Test
     void a_crowd_holds_up_expiries_for_three_minutes_at_most() {
-        assertThat(comeBack(7000, 7000, Duration.ofMillis(30))).isEqualTo(5999);
+        assertThat(comeBack(10_000, 10_000, Duration.ofMillis(20))).isEqualTo(8999);
     }
 
     @Test
