@@ -21,11 +21,13 @@ record ProducerMarker(String key, long lease, long revision, long sentAt) {
 
     private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    Compare isUnchanged() {
+        return Compare.modRevision(key, Operator.EQUAL, revision);
+    }
+
     /** Reads the marker if it has changed. */
     Txn ifUnchanged(Operation... operations) {
-        return Txn.when(Compare.modRevision(key, Operator.EQUAL, revision))
-                .then(operations)
-                .otherwise(Get.key(key));
+        return Txn.when(isUnchanged()).then(operations).otherwise(Get.key(key));
     }
 
     Put put(String id) {

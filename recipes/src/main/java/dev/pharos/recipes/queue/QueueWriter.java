@@ -37,6 +37,8 @@ import java.util.concurrent.atomic.AtomicReference;
 final class QueueWriter {
     private static final long POLL_MILLIS = 100;
 
+    private static final long CONTENTION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final QueueContext context;
     private final QueueKeys keys;
     private final long capacity;
@@ -46,6 +48,9 @@ final class QueueWriter {
 
     /** Completes when the last call that waits for space is done. */
     private final AtomicReference<CompletableFuture<Void>> last = new AtomicReference<>(completed());
+
+    /** Being overtaken costs a write, so additions read first for a while after that. */
+    private volatile long overtakenAt = System.nanoTime() - CONTENTION_NANOS;
 
     QueueWriter(QueueContext context) {
         this.context = context;
@@ -76,9 +81,7 @@ final class QueueWriter {
     private CompletableFuture<Boolean> tryAdd(QueueItem item) {
         return context.session().tryLeaseAsync().thenCompose(lease -> {
             ProducerMarker marker = takeMarker(lease);
-            if (marker.isRecent()
-                    && !context.options().isBounded()
-                    && item.delay().isZero()) {
+            if (marker.isRecent() && mayAppend(item)) {
                 return append(item, lease, marker);
             }
             markers.push(marker);
@@ -87,6 +90,12 @@ final class QueueWriter {
                             ? CompletableFuture.completedFuture(false)
                             : write(item, lease, view.value()));
         });
+    }
+
+    private boolean mayAppend(QueueItem item) {
+        return !context.options().isBounded()
+                && item.delay().isZero()
+                && System.nanoTime() - overtakenAt > CONTENTION_NANOS;
     }
 
     /** Calls that wait for space form a queue, and only the first one polls. */
@@ -138,17 +147,23 @@ final class QueueWriter {
     /** Adds the item without a read. A failure changes the marker, so that no late copy of the request can succeed. */
     private CompletableFuture<Boolean> append(QueueItem item, KeepAliveLease lease, ProducerMarker marker) {
         String id = QueueKeys.id(item.priority(), marker.revision());
-        Txn ifLast = Txn.when(Compare.absent(keys.itemKey(id)).forAll(keys.samePriorityFrom(id)))
+        // The item's put isn't nested, because etcd 3.4 wouldn't count it against its quota.
+        Txn addition = Txn.when(
+                        marker.isUnchanged(), Compare.absent(keys.itemKey(id)).forAll(keys.samePriorityFrom(id)))
                 .then(marker.put(id), put(item, id))
-                .otherwise(marker.put(""));
+                .otherwise(marker.ifUnchanged(marker.put("")));
         ProducerMarker sent = marker.sentNow();
-        return context.commitWithRetries(lease, marker.ifUnchanged(ifLast)).thenCompose(response -> {
+        return context.commitWithRetries(lease, addition).thenCompose(response -> {
             TxnResult result = response.value();
-            if (result.succeeded() && !result.txn(0).succeeded()) {
+            TxnResult branch = result.succeeded() ? result : result.txn(0);
+            if (!result.succeeded() && branch.succeeded()) {
+                overtakenAt = System.nanoTime();
                 markers.push(sent.withRevision(result.revision()));
                 return write(item, lease, result);
             }
-            return isApplied(response, id, sent) ? CompletableFuture.completedFuture(true) : tryAdd(item);
+            return isApplied(new RetryResult<>(branch, response.ambiguous()), id, sent)
+                    ? CompletableFuture.completedFuture(true)
+                    : tryAdd(item);
         });
     }
 

@@ -13,14 +13,18 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operations whose responses are lost are applied once. */
 @Timeout(120)
@@ -81,6 +85,27 @@ final class QueueLostResponseTest {
         assertThat(addition).isNotDone();
         proxy.heal();
         addition.join();
+        assertThat(queue.poll(Duration.ZERO)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void a_busy_producer_adds_an_item_once_whether_it_was_overtaken_or_not(int others) throws Exception {
+        List<String> items =
+                IntStream.range(0, others + 2).mapToObj(Integer::toString).toList();
+        faultyQueue.add(items.get(0));
+        items.subList(1, others + 1).forEach(queue::add);
+        CompletableFuture<Void> written = awaitEvent("q/a/", WatchEvent::isPut);
+        proxy.dropResponsesAfter("q/i/");
+        CompletableFuture<Void> addition = faultyQueue.addAsync(QueueItem.of(items.get(others + 1)), Duration.ZERO);
+        written.join();
+
+        proxy.heal();
+
+        addition.join();
+        for (String item : items) {
+            assertThat(queue.poll(Duration.ZERO).orElseThrow().value().toUtf8()).isEqualTo(item);
+        }
         assertThat(queue.poll(Duration.ZERO)).isEmpty();
     }
 
