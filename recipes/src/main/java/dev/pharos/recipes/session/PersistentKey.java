@@ -53,6 +53,8 @@ public final class PersistentKey implements AutoCloseable {
      */
     private static final long LATE_WRITE_SECONDS = 60;
 
+    private final Session session;
+
     private final Client client;
     private final OwnWriteTracker tracker;
     private final Executor callbacks;
@@ -90,6 +92,7 @@ public final class PersistentKey implements AutoCloseable {
     private CompletableFuture<Long> written = new CompletableFuture<>();
 
     private PersistentKey(Session session, OwnWriteTracker tracker, Bytes value) {
+        this.session = session;
         this.client = session.client();
         this.tracker = tracker;
         this.value = value;
@@ -381,6 +384,7 @@ public final class PersistentKey implements AutoCloseable {
             return false;
         }
         setState(PersistentKeyState.CLOSED);
+        session.onKeyClosed();
         written.completeExceptionally(new IllegalStateException("the key is closed"));
         needsDeletion = true;
         released.thenRun(() -> {

@@ -60,6 +60,9 @@ public final class Session implements AutoCloseable {
     /** A lost lease that may still exist and is to be renewed again; 0 for none. Handed over like the backoff. */
     private long resumable;
 
+    /** Whether a key was closed that the lease may have had. A cluster that was restored could have it again. */
+    private volatile boolean hasClosedKey;
+
     private enum OnLoss {
         END,
         REPLACE,
@@ -199,6 +202,10 @@ public final class Session implements AutoCloseable {
 
     private void requestLease() {
         resetRequest();
+        if (hasClosedKey) {
+            hasClosedKey = false;
+            resumable = 0;
+        }
         CompletableFuture<KeepAliveLease> next = resumable == 0
                 ? client.leases().keepAliveAsync(ttl)
                 : client.leases().async().keepAlive(resumable);
@@ -219,6 +226,10 @@ public final class Session implements AutoCloseable {
                         .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor());
             }
         });
+    }
+
+    void onKeyClosed() {
+        hasClosedKey = true;
     }
 
     private synchronized void resetRequest() {

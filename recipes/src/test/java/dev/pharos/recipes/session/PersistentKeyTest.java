@@ -134,8 +134,8 @@ final class PersistentKeyTest {
                 PersistentKey unchanged = PersistentKey.start(resuming, "a", "1");
                 PersistentKey updated = PersistentKey.start(resuming, "updated", "1");
                 PersistentKey deleted = PersistentKey.start(resuming, "deleted", "1")) {
-            PersistentKey closed = PersistentKey.start(resuming, "closed", "1");
-            List<PersistentKey> keys = List.of(unchanged, updated, deleted, closed);
+
+            List<PersistentKey> keys = List.of(unchanged, updated, deleted);
             keys.forEach(key -> key.whenPresent().join());
             KeyValue before = stored();
             // In place of a cluster that restarts, and gives each lease its whole TTL again.
@@ -144,7 +144,7 @@ final class PersistentKeyTest {
             Await.until(() -> keys.stream().allMatch(key -> key.state() == PersistentKeyState.PENDING));
 
             updated.update("2");
-            closed.close();
+
             client.kv().delete("deleted");
             proxy.heal();
 
@@ -152,8 +152,7 @@ final class PersistentKeyTest {
             updated.whenPresent().join();
             assertThat(client.kv().get("updated").orElseThrow().value().toUtf8())
                     .isEqualTo("2");
-            Await.until(() -> client.kv().get("closed").isEmpty()
-                    && client.kv().get("deleted").isPresent());
+            Await.until(() -> client.kv().get("deleted").isPresent());
             assertThat(stored()).isEqualTo(before);
 
             proxy.block();
@@ -164,6 +163,32 @@ final class PersistentKeyTest {
 
             unchanged.whenPresent().join();
             assertThat(stored().lease()).isNotEqualTo(before.lease());
+        }
+    }
+
+    /** A backup may have the closed key, and nobody would delete it again. */
+    @Test
+    @Tag("long")
+    void a_lease_that_had_a_closed_key_is_not_resumed() {
+        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client behind = Client.connect(proxy.endpoint());
+                Session resuming = Session.openResuming(behind, Duration.ofSeconds(4));
+                PersistentKey key = PersistentKey.start(resuming, "a", "1")) {
+            PersistentKey closedBefore = PersistentKey.start(resuming, "before", "1");
+            PersistentKey closedMeanwhile = PersistentKey.start(resuming, "meanwhile", "1");
+            List.of(key, closedBefore, closedMeanwhile)
+                    .forEach(each -> each.whenPresent().join());
+            KeepAliveLease survivor = client.leases().keepAlive(stored().lease());
+            closedBefore.close();
+            proxy.block();
+            Await.until(() -> key.state() == PersistentKeyState.PENDING);
+
+            closedMeanwhile.close();
+            proxy.heal();
+
+            key.whenPresent().join();
+            assertThat(stored().lease()).isNotEqualTo(survivor.id());
+            Await.until(() -> client.kv().get("meanwhile").isEmpty());
         }
     }
 
