@@ -151,6 +151,9 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         private final boolean isUnary;
         private final boolean isForKeysOrLeases;
 
+        /** A wait for a lock is long by its nature. */
+        private final boolean isWait;
+
         Method(MethodDescriptor<?, ?> descriptor) {
             String type = label(descriptor.getType());
             String service = descriptor.getServiceName() == null ? "" : descriptor.getServiceName();
@@ -167,6 +170,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
             fullName = descriptor.getFullMethodName();
             isUnary = descriptor.getType() == MethodType.UNARY;
             isForKeysOrLeases = service.equals(KVGrpc.SERVICE_NAME) || service.equals(LeaseGrpc.SERVICE_NAME);
+            isWait = fullName.equals(Multiplexing.AWAIT_TURN);
             requests = isUnary ? unaryRequests : streamRequests;
         }
     }
@@ -253,7 +257,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
                 latencies.record(nanos);
             }
             SlowCalls slow = slowCalls;
-            if (nanos > slow.nanos()) {
+            if (nanos > slow.nanos() && !method.isWait) {
                 slow.listener().accept(new SlowCall(method.fullName, nanos, requestBytes, answerBytes, remote()));
             }
         }
