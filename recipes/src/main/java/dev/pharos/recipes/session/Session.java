@@ -49,6 +49,9 @@ public final class Session implements AutoCloseable {
 
     private CompletableFuture<KeepAliveLease> lease = new CompletableFuture<>();
 
+    /** Set when the listeners are told. The future completes a moment later, outside the monitor. */
+    private @Nullable KeepAliveLease held;
+
     /** The lease request in flight, or the last one. */
     private CompletableFuture<KeepAliveLease> request = new CompletableFuture<>();
 
@@ -158,7 +161,7 @@ public final class Session implements AutoCloseable {
     }
 
     private synchronized @Nullable KeepAliveLease current() {
-        return lease.isDone() && !lease.isCompletedExceptionally() ? lease.join() : null;
+        return held;
     }
 
     /**
@@ -277,6 +280,7 @@ public final class Session implements AutoCloseable {
                 granted.close();
                 return;
             }
+            held = granted;
             waitingForLease = lease;
             waitingForRequest = request;
             requestFailure = null;
@@ -300,6 +304,7 @@ public final class Session implements AutoCloseable {
             if (closed) {
                 return;
             }
+            held = null;
             lease = recovering
                     ? new CompletableFuture<>()
                     : endedWith("its lease was lost: " + reason.description()
@@ -327,6 +332,7 @@ public final class Session implements AutoCloseable {
     /** Revokes the lease, and so deletes everything that is bound to it. Idempotent. */
     @Override
     public void close() {
+        KeepAliveLease toRevoke;
         CompletableFuture<KeepAliveLease> last;
         CompletableFuture<KeepAliveLease> waitingForRequest;
         synchronized (this) {
@@ -334,6 +340,8 @@ public final class Session implements AutoCloseable {
                 return;
             }
             closed = true;
+            toRevoke = held;
+            held = null;
             last = lease;
             if (!last.isCompletedExceptionally()) {
                 notifyEnded();
@@ -342,9 +350,9 @@ public final class Session implements AutoCloseable {
             waitingForRequest = request;
         }
         waitingForRequest.completeExceptionally(new SessionLostException("the session was closed"));
-        if (!last.completeExceptionally(new SessionLostException("the session was closed"))
-                && !last.isCompletedExceptionally()) {
-            last.join().close();
+        last.completeExceptionally(new SessionLostException("the session was closed"));
+        if (toRevoke != null) {
+            toRevoke.close();
         }
     }
 

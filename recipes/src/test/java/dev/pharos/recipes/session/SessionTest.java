@@ -9,11 +9,14 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,6 +63,30 @@ final class SessionTest {
         @Override
         public void onSessionEnded() {
             end.countDown();
+        }
+    }
+
+    @Test
+    void a_listener_that_is_added_while_the_lease_arrives_is_told_once() {
+        for (int round = 0; round < 30; round++) {
+            try (Session session = Session.openRecovering(client, Duration.ofMinutes(1))) {
+                AtomicInteger untold = new AtomicInteger();
+                SessionListener listener = new SessionListener() {
+                    @Override
+                    public void onLeaseGranted(KeepAliveLease granted) {
+                        untold.decrementAndGet();
+                    }
+
+                    @Override
+                    public void onLeaseLost(KeepAliveLease lost, LeaseLossReason reason) {}
+                };
+                CompletableFuture<?> granted = session.leaseAsync();
+                for (int added = 0; added < 100_000 && !granted.isDone(); added++) {
+                    untold.incrementAndGet();
+                    session.addListener(listener);
+                }
+                Await.until(() -> untold.get() == 0);
+            }
         }
     }
 
