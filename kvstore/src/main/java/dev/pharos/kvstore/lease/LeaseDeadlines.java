@@ -10,8 +10,9 @@ import java.util.List;
  * The expiry of each lease on the leader, for one term: created when the member becomes leader and dropped when it
  * steps down.
  *
- * <p><b>Grace.</b> After a restart of all members, a large fleet needs longer than a TTL to connect again. So in the
- * first minutes of a term, no lease expires while a crowd renews late. Each late renewal buys only a moment.
+ * <p><b>Grace.</b> After a restart of all members, a large fleet needs longer than a TTL to connect again. No lease
+ * expires in the first minute after such a restart, nor in the first three of any term while a crowd renews late. Both
+ * times are shorter with fewer leases.
  *
  * <p>Guarded by the lock of {@link LeaseStore}.
  */
@@ -26,6 +27,8 @@ final class LeaseDeadlines {
     private static final long CROWD_NANOS = 20 * GRACE_PER_LEASE_NANOS;
 
     private static final long MAX_GRACE_AHEAD_NANOS = 10 * SECOND_NANOS;
+
+    private static final long MAX_GRACE_AFTER_RESTART_NANOS = 60 * SECOND_NANOS;
 
     private static final long MAX_GRACE_NANOS = 180 * SECOND_NANOS;
 
@@ -122,13 +125,18 @@ final class LeaseDeadlines {
         return now < graceUntil ? graceFrom : now;
     }
 
+    /** Call it before any lease has expired. */
+    void startGraceAfterRestart() {
+        graceUntil = Math.min(lastGrace, MAX_GRACE_AFTER_RESTART_NANOS);
+    }
+
     /** A renewal is late in the last sixth of the TTL. Most clients renew after a third, and some after 80%. */
     private void countIfLate(int slot, long nowNanos) {
         long now = nanosSinceStart(nowNanos);
         if (now < lastGrace && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 6) {
             graceFrom = now < graceUntil ? graceFrom : now;
             long bought = Math.max(now - CROWD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
-            graceUntil = Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, lastGrace));
+            graceUntil = Math.max(graceUntil, Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, lastGrace)));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
@@ -287,6 +289,14 @@ public final class LeaseStore {
             LeaseDeadlines promoted = new LeaseDeadlines(leases, term, nanoClock.getAsLong());
             promoted.startAllWithExtension(extension, options.expiriesPerSecond());
             deadlines = promoted;
+        }
+    }
+
+    /** Like {@link #promote}, for the first leader after all members were away. A large fleet gets time to return. */
+    public void promoteAfterRestart(Duration extension, long term) {
+        synchronized (lock) {
+            promote(extension, term);
+            requireNonNull(deadlines).startGraceAfterRestart();
         }
     }
 

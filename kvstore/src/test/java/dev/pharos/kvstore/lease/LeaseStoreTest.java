@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseStoreTest {
@@ -138,6 +139,19 @@ class LeaseStoreTest {
         clock.advance(Duration.ofSeconds(11));
 
         assertThat(book.pollExpired(1, 10_000)).contains(6001L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10", "1000, 50", "5000, 60"})
+    void after_a_restart_a_fleet_has_time_to_return(int leases, int seconds) {
+        LongStream.rangeClosed(1, leases).forEach(id -> book.grant(id, 10));
+        book.promoteAfterRestart(Duration.ZERO, 1);
+
+        clock.advanceSeconds(seconds - 1);
+        assertThat(book.pollExpired(1, leases)).isEmpty();
+
+        clock.advanceSeconds(2);
+        assertThat(book.pollExpired(1, leases)).hasSize(leases);
     }
 
     @Test

@@ -34,6 +34,9 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     private long leadingTerm;
     private long appliedTerm;
 
+    /** The term of the first leader that this process has known. */
+    private long firstTerm;
+
     /** Heartbeats of the current leader that name entries which this member doesn't have. Owned by the Raft thread. */
     private int impossibleHeartbeats;
 
@@ -96,13 +99,21 @@ public final class LeadershipListener implements RaftObserver, TermListener {
      * are extended by an election timeout, because nobody could renew them during the election.
      */
     private void promoteLeasesIfLeading() {
-        if (leadingTerm != 0 && leadingTerm == appliedTerm) {
+        if (leadingTerm == 0 || leadingTerm != appliedTerm) {
+            return;
+        }
+        if (leadingTerm == firstTerm) {
+            leases.promoteAfterRestart(electionTimeout, leadingTerm);
+        } else {
             leases.promote(electionTimeout, leadingTerm);
         }
     }
 
     private void onRoleChange(RoleTaken taken) {
         synchronized (this) {
+            if (firstTerm == 0 && taken.leader() != 0) {
+                firstTerm = taken.term();
+            }
             if (taken.role() == RoleName.LEADER) {
                 leadingTerm = taken.term();
                 promoteLeasesIfLeading();
