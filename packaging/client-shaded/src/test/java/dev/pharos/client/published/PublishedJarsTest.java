@@ -3,10 +3,12 @@ package dev.pharos.client.published;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -59,12 +61,10 @@ final class PublishedJarsTest {
     private static String run(List<String> before, List<String> own) throws IOException, InterruptedException {
         String joined = Stream.concat(before.stream(), own.stream()).collect(Collectors.joining(File.pathSeparator));
         Path output = Files.createTempFile(folder, "application", ".log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        joined,
-                        Application.class.getName(),
-                        cluster.endpoint())
+        List<String> command = new ArrayList<>(List.of(TestJvm.JAVA));
+        command.addAll(TestJvm.NO_WARNINGS);
+        command.addAll(List.of("-cp", joined, Application.class.getName(), cluster.endpoint()));
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -15,6 +15,11 @@ public final class TestJvm {
     /** The options that the launch scripts use. */
     public static final String OPTIONS = "@" + findOptions(Path.of("").toAbsolutePath());
 
+    /** From JDK 24 on, a JVM without these options warns about Protobuf and Netty. */
+    public static final List<String> NO_WARNINGS = Runtime.version().feature() < 24
+            ? List.of()
+            : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
     private TestJvm() {}
 
     /**
@@ -40,6 +45,7 @@ public final class TestJvm {
         List<String> command = new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
         command.add("-Djava.library.path=" + NativeFolder.path());
+        command.addAll(NO_WARNINGS);
         command.addAll(List.of(options));
         return command;
     }
