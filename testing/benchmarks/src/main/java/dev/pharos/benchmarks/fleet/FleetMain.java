@@ -53,7 +53,7 @@ public final class FleetMain {
 
     private static final int CHANGES_PER_SECOND = 100;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
     private static final PrintStream OUT =
             new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
