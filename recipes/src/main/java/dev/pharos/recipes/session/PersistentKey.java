@@ -76,7 +76,7 @@ public final class PersistentKey implements AutoCloseable {
     private Bytes value;
     private @Nullable KeepAliveLease lease;
 
-    /** The lease that was lost while the key was present, if nothing else has happened to the key since; otherwise 0. */
+    /** The lease that was lost while the key was present, if nothing else has happened to it since; otherwise 0. */
     private long presentWith;
 
     /** Whether a write, or the backoff after one, is under way. */
