@@ -25,8 +25,8 @@ class WireArchitectureTest {
             .allow(PackageMap.ENTRANCE)
             .allow("value")
             .allow("error")
-            .allow("registry", "value", PackageMap.ENTRANCE)
-            .allow("internal.*", "error");
+            .allow("internal.*", "error")
+            .allow("registry", "value", "internal.*", PackageMap.ENTRANCE);
 
     @Test
     void the_wire_module_follows_the_architecture_rules() {

@@ -76,6 +76,28 @@ public final class DiscoveryJsonCodec {
         return Bytes.fromUtf8(toJson(settings.values()).toString());
     }
 
+    /** Returns a link as the command line and the console show it. */
+    public static JsonObject toJson(SiteLink link, Instant now) {
+        JsonObject json = JsonParser.parseString(link.report().encode()).getAsJsonObject();
+        json.addProperty("site", link.site());
+        json.addProperty("prefix", link.prefix());
+        json.addProperty("state", link.state().text());
+        json.addProperty("problem", link.problem());
+        link.age(now).ifPresent(age -> json.addProperty("maxAgeSeconds", age.toSeconds()));
+        return json;
+    }
+
+    /** Returns a site's share of calls as the command line and the console show it. */
+    public static JsonObject toJson(SiteShare share) {
+        JsonObject json = new JsonObject();
+        json.addProperty("site", share.site());
+        json.addProperty("share", share.share());
+        json.addProperty("available", share.available());
+        json.addProperty("drained", share.isDrained());
+        share.link().ifPresent(link -> json.addProperty("link", link.state().text()));
+        return json;
+    }
+
     /**
      * Decodes an instance.
      *

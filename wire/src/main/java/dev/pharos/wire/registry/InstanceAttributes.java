@@ -16,6 +16,12 @@ public record InstanceAttributes(String zone, String version, Set<String> tags, 
     /** The metadata key for the reason why health checks give the instance no calls, or fewer. */
     public static final String HEALTH = "health";
 
+    /** The metadata key for the address that callers in other sites use: {@code HOST} or {@code HOST:PORT}. */
+    public static final String WAN_ADDRESS = "wan-address";
+
+    /** The metadata key that callers add to the instances of other sites; see {@link ServiceInstance#site}. */
+    public static final String SITE = "pharos-site";
+
     public InstanceAttributes {
         tags = tags.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(tags));
         metadata = metadata.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(metadata));

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * An instance of a service. Immutable.
@@ -28,6 +30,7 @@ public record ServiceInstance(
     static final int MAX_WEIGHT = 1_000_000;
 
     private static final int MAX_PORT = 65_535;
+    private static final Pattern ADDRESS = Pattern.compile("(?:([\\w.-]+)|\\[([\\p{XDigit}:.]+)])(?::(\\d{1,5}))?");
 
     /**
      * Validates the values.
@@ -108,6 +111,36 @@ public record ServiceInstance(
             return "without a port";
         }
         return status.isAvailable() ? "with weight 0" : status.text();
+    }
+
+    /** Returns the site that it was imported from; {@link SiteShare#LOCAL} if it is in the caller's own. */
+    public String site() {
+        return attributes.metadata().getOrDefault(InstanceAttributes.SITE, SiteShare.LOCAL);
+    }
+
+    /**
+     * Returns this instance of a site as callers elsewhere see it: at its {@link InstanceAttributes#WAN_ADDRESS}, if it
+     * has one. A port in that address replaces the main port.
+     *
+     * @throws IllegalArgumentException if that address is malformed
+     */
+    public ServiceInstance importedFrom(String site) {
+        ServiceInstance imported = withAttributes(attributes.with(InstanceAttributes.SITE, site));
+        String address = attributes.metadata().get(InstanceAttributes.WAN_ADDRESS);
+        if (address == null) {
+            return imported;
+        }
+        Matcher parts = ADDRESS.matcher(address);
+        require(parts.matches(), InstanceAttributes.WAN_ADDRESS + " must be HOST, HOST:PORT or [IPV6]:PORT");
+        Map<String, Integer> wanPorts = new LinkedHashMap<>(ports);
+        if (parts.group(3) != null && !ports.isEmpty()) {
+            wanPorts.put(ports.keySet().iterator().next(), Integer.parseInt(parts.group(3)));
+        }
+        return imported.withAddress(parts.group(1) != null ? parts.group(1) : parts.group(2), wanPorts);
+    }
+
+    public ServiceInstance withId(String other) {
+        return new ServiceInstance(service, other, host, ports, attributes, weight, status, registeredAt);
     }
 
     public ServiceInstance withAddress(String otherHost, Map<String, Integer> otherPorts) {
