@@ -104,6 +104,8 @@ final class BufferedWatch implements Consumer<WatchNotification> {
         }
         if (wasCreated) {
             execute(session::onResumed);
+        } else {
+            execute(session::onCreated);
         }
         epoch = current;
         wasCreated = true;

@@ -46,6 +46,7 @@ final class WatchSession {
     private final CatchUpRequests catchUpRequests = new CatchUpRequests();
     private final CatchUpBuffer buffer = new CatchUpBuffer();
     private final CompletableFuture<Long> ready = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> created = new CompletableFuture<>();
 
     /** All events up to this revision have been delivered; -1 before the start. */
     private long deliveredRevision = -1;
@@ -173,6 +174,14 @@ final class WatchSession {
     void onConfirmed(WatchNotification progress, long arrival) {
         confirmedAt = OptionalLong.of(arrival);
         onNotification(progress);
+    }
+
+    void onCreated() {
+        created.complete(true);
+    }
+
+    void whenCreated(Runnable action) {
+        created.thenRun(action);
     }
 
     void onResumed() {

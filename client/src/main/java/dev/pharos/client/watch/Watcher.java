@@ -50,6 +50,17 @@ public final class Watcher implements AutoCloseable {
         return session.confirmedAt();
     }
 
+    /**
+     * Runs an action, which must not block, once a member has the watch. That may be later than {@link #ready}. Only
+     * from then on does {@link WatchListener#onResumed} report reconnects.
+     *
+     * @hidden
+     */
+    @Internal
+    public void whenCreated(Runnable action) {
+        session.whenCreated(action);
+    }
+
     @Override
     public String toString() {
         return "Watcher[" + session.options().keys() + "]";

@@ -3,11 +3,15 @@ package dev.pharos.client.internal.program;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The metrics of a program, kept in Dropwizard Metrics and written as Prometheus' text. Dropwizard knows neither labels
@@ -16,7 +20,21 @@ import java.util.function.Function;
 public final class ProgramMetrics {
     private final MetricRegistry registry = new MetricRegistry();
     private final Map<String, String> helpByName = new ConcurrentSkipListMap<>();
+    private final Map<String, Supplier<List<Sample>>> samplesByName = new ConcurrentHashMap<>();
     private final String prefix;
+
+    /** The value of a gauge for some labels. */
+    public record Sample(Map<String, String> labels, double value) {
+        private String labelText() {
+            return new TreeMap<>(labels)
+                    .entrySet().stream()
+                            .map(label -> label.getKey() + "=\""
+                                    + label.getValue()
+                                            .replaceAll("[\\\\\"]", "\\\\$0")
+                                            .replace("\n", "\\n") + "\"")
+                            .collect(Collectors.joining(",", "{", "}"));
+        }
+    }
 
     /** @param prefix begins all names */
     public ProgramMetrics(String prefix) {
@@ -40,11 +58,19 @@ public final class ProgramMetrics {
         return this;
     }
 
+    /** Declares a gauge whose labels come and go. The source is called by {@link #text}. */
+    public void addSamples(String name, String help, Supplier<List<Sample>> source) {
+        helpByName.put(prefix + name, help);
+        samplesByName.put(prefix + name, source);
+    }
+
     /** Returns all metrics in the text format 0.0.4. */
     public String text() {
         Map<String, Double> samples = new TreeMap<>();
         registry.getCounters().forEach((name, counter) -> samples.put(name, (double) counter.getCount()));
         registry.getGauges().forEach((name, gauge) -> samples.put(name, (Double) gauge.getValue()));
+        samplesByName.forEach((name, source) ->
+                source.get().forEach(one -> samples.put(name + one.labelText(), one.value())));
         StringBuilder text = new StringBuilder();
         helpByName.forEach((name, help) -> {
             text.append("# HELP %s %s\n# TYPE %1$s %s\n"
