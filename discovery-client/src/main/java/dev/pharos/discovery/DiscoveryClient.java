@@ -17,11 +17,17 @@ import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteShare;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Client for service discovery: registers services and finds their instances.
@@ -40,6 +46,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Thread-safe. A program needs one.
  */
 public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
+
+    private static final Pattern NAME_IN_SITE = Pattern.compile("(.+)\\.service\\.([^.]+)\\.pharos");
 
     private final Client client;
     private final boolean ownsClient;
@@ -115,20 +123,42 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return AdvertisedAddress.detect(client.endpoints());
     }
 
-    /** Returns the view of a service. The first call starts to watch the service, until this client is closed. */
+    /**
+     * Returns the view of a service. The first call starts to watch the service, until this client is closed.
+     *
+     * @param name such as {@code orders}; or {@code orders.service.a.pharos} for {@code service("orders", "a")}
+     */
     @Override
     public ServiceView service(String name) {
         return views.computeIfAbsent(name, this::open);
     }
 
-    private ServiceView open(String name) {
-        ServiceCatalog catalog = ServiceCatalog.open(
-                client,
-                keys,
-                keys.servicePrefix(name),
-                options.selfPreservation(),
-                options.cacheFolder().map(folder -> folder.resolve(name + ".services")));
-        return new ServiceView(name, catalog, acknowledge(name, catalog), options.loadBalancer(), options.metrics());
+    /**
+     * Returns the view of a service in one site, whatever its settings for failover are. This site must import from
+     * that one, or be that one by {@link DiscoveryOptions#withSite}.
+     */
+    public ServiceView service(String name, String site) {
+        return service(name + ".service." + new SiteKeys(site).site() + ".pharos");
+    }
+
+    private ServiceView open(String fullName) {
+        Matcher parts = NAME_IN_SITE.matcher(fullName);
+        Optional<String> site = parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
+        String name = site.isPresent() ? parts.group(1) : fullName;
+        String prefix = keys.servicePrefix(name);
+        Optional<Path> file = options.cacheFolder().map(folder -> folder.resolve(fullName + ".services"));
+        ServiceCatalog catalog = site.isEmpty()
+                ? ServiceCatalog.open(client, keys, prefix, options.selfPreservation(), file)
+                : ServiceCatalog.openSite(
+                        client,
+                        new ServiceCatalog.Source(
+                                site.equals(options.site()) ? SiteShare.LOCAL : site.get(), keys, prefix),
+                        options.selfPreservation(),
+                        file);
+        // Another site doesn't read acknowledgements from here.
+        Subscription acknowledgements =
+                site.isEmpty() || site.equals(options.site()) ? acknowledge(name, catalog) : () -> {};
+        return new ServiceView(name, fullName, catalog, acknowledgements, options.loadBalancer(), options.metrics());
     }
 
     /** Returns what ends the acknowledgements. */

@@ -4,6 +4,7 @@ import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,6 +18,7 @@ import java.util.Optional;
  *     unavailable; the folder must exist and belong to this program alone
  * @param acks whether this consumer acknowledges draining instances
  * @param metrics receives the metrics
+ * @param site the name of the site that this program runs in; needed only by programs that name it in a call
  */
 public record DiscoveryOptions(
         DiscoveryKeys keys,
@@ -24,14 +26,16 @@ public record DiscoveryOptions(
         LoadBalancerOptions loadBalancer,
         Optional<Path> cacheFolder,
         DrainAcks acks,
-        DiscoveryMetrics metrics) {
+        DiscoveryMetrics metrics,
+        Optional<String> site) {
     private static final DiscoveryOptions DEFAULT = new DiscoveryOptions(
             DiscoveryKeys.defaults(),
             SelfPreservationOptions.defaults(),
             LoadBalancerOptions.defaults(),
             Optional.empty(),
             DrainAcks.ON,
-            DiscoveryMetrics.NONE);
+            DiscoveryMetrics.NONE,
+            Optional.empty());
 
     /** The default settings. */
     public static DiscoveryOptions defaults() {
@@ -47,27 +51,38 @@ public record DiscoveryOptions(
     }
 
     public DiscoveryOptions withKeys(DiscoveryKeys other) {
-        return new DiscoveryOptions(other, selfPreservation, loadBalancer, cacheFolder, acks, metrics);
+        return new DiscoveryOptions(other, selfPreservation, loadBalancer, cacheFolder, acks, metrics, site);
     }
 
     public DiscoveryOptions withSelfPreservation(SelfPreservationOptions other) {
-        return new DiscoveryOptions(keys, other, loadBalancer, cacheFolder, acks, metrics);
+        return new DiscoveryOptions(keys, other, loadBalancer, cacheFolder, acks, metrics, site);
     }
 
     public DiscoveryOptions withLoadBalancer(LoadBalancerOptions other) {
-        return new DiscoveryOptions(keys, selfPreservation, other, cacheFolder, acks, metrics);
+        return new DiscoveryOptions(keys, selfPreservation, other, cacheFolder, acks, metrics, site);
     }
 
     public DiscoveryOptions withCacheFolder(Path folder) {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, Optional.of(folder), acks, metrics);
+        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, Optional.of(folder), acks, metrics, site);
     }
 
     public DiscoveryOptions withoutDrainAcks() {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheFolder, DrainAcks.OFF, metrics);
+        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheFolder, DrainAcks.OFF, metrics, site);
     }
 
     /** Sets where metrics go; see {@code dev.pharos.discovery.metrics}. */
     public DiscoveryOptions withMetrics(DiscoveryMetrics recorder) {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheFolder, acks, recorder);
+        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheFolder, acks, recorder, site);
+    }
+
+    public DiscoveryOptions withSite(String name) {
+        return new DiscoveryOptions(
+                keys,
+                selfPreservation,
+                loadBalancer,
+                cacheFolder,
+                acks,
+                metrics,
+                Optional.of(new SiteKeys(name).site()));
     }
 }

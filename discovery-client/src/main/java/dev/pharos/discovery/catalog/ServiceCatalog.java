@@ -12,30 +12,33 @@ import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixCache.InitialState;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.wire.Internal;
-import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
-import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
-import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.registry.SiteShare;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
@@ -49,16 +52,23 @@ import org.pcollections.HashTreePMap;
  * <p><b>Limit.</b> A dead instance can therefore stay in the catalog for a while: until its lease expires, or after a
  * mass loss until self-preservation ends.
  *
+ * <p><b>Other sites.</b> A service with the setting {@code failover} or {@code home} also has the instances of the
+ * other sites that get its calls now; see {@link ServiceSnapshot#sites}.
+ *
  * <p>Thread-safe. Updates are applied one at a time, guarded by this object's monitor.
  */
 public final class ServiceCatalog implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(ServiceCatalog.class.getName());
     private static final long RECHECK_SECONDS = 1;
 
+    /** How long the start waits for the keys about other sites, which the user may not be allowed to read. */
+    private static final long SITES_TIMEOUT_SECONDS = 2;
+
     private final Client client;
-    private final KeySpace keySpace;
+    private final CatalogKeySpace keySpace;
     private final SelfPreservationOptions options;
     private final PrefixCache cache;
+    private final SiteOverlay sites;
+    private final CompletableFuture<?> loaded;
     private final Executor callbacks;
     /** Whether the cache file is so old that instances lost since then are no surprise. */
     private final boolean isCacheOutdated;
@@ -70,37 +80,42 @@ public final class ServiceCatalog implements AutoCloseable {
     /** Services with lost instances, whether preserved or not. */
     private final Set<String> servicesWithLosses = new LinkedHashSet<>();
 
+    /** Services that change with other sites, and those of them that also change with time. */
+    private final Set<String> servicesWithSites = new HashSet<>();
+
+    private final Set<String> dueServices = new HashSet<>();
+
     private final LostInstanceProber prober = new LostInstanceProber(this::onConnectionRefused);
     /** Preserved instances that refuse connections, until the next update removes them. */
     private final List<ServiceInstance> refused = new ArrayList<>();
 
-    private final Set<ParsedKey> malformedKeys = ConcurrentHashMap.newKeySet();
-
     private boolean acceptsLosses;
+    /** Whether services that appear wait for their other sites, so that no first call goes to the wrong one. */
+    private boolean awaitsSites;
+
     private boolean isRecheckScheduled;
     private boolean closed;
     private volatile HashPMap<String, ServiceSnapshot> services = HashTreePMap.empty();
 
-    /**
-     * The keys of the catalog and their format.
-     *
-     * @param prefix the prefix of all watched keys
-     * @param keys where overrides and settings are; with another format there are none, and none are found
-     */
-    private record KeySpace(String prefix, DiscoveryKeys keys, InstanceCodec instanceCodec) {}
-
-    private ServiceCatalog(Client client, PrefixCache cache, KeySpace keySpace, SelfPreservationOptions options) {
+    private ServiceCatalog(
+            Client client,
+            CatalogKeySpace keySpace,
+            SelfPreservationOptions options,
+            Function<ServiceCatalog, SiteOverlay> overlay) {
         this.client = client;
         this.keySpace = keySpace;
         this.options = options;
-        this.cache = cache;
+        this.cache = keySpace.openCache(client);
         this.callbacks = client.dispatcher().serialExecutor();
         this.isCacheOutdated = cache.age().compareTo(options.holdTime()) > 0;
         synchronized (this) {
+            this.sites = overlay.apply(this);
             InitialState state = cache.addListenerAndGetState(this::apply);
             apply(state.inherited());
             this.cachedServices = services;
+            this.awaitsSites = true;
             apply(state.since());
+            this.loaded = cache.ready().thenCompose(first -> withSites(sites::whenLoaded));
         }
     }
 
@@ -113,10 +128,40 @@ public final class ServiceCatalog implements AutoCloseable {
      */
     public static ServiceCatalog open(
             Client client, DiscoveryKeys keys, String prefix, SelfPreservationOptions options, Optional<Path> file) {
-        PrefixCache cache = file.map(path -> PrefixCache.open(client, prefix, path))
-                .orElseGet(() -> PrefixCache.open(client, prefix));
-        return new ServiceCatalog(client, cache, new KeySpace(prefix, keys, InstanceCodec.of(keys)), options);
+        return new ServiceCatalog(
+                client,
+                new CatalogKeySpace(prefix, keys, InstanceCodec.of(keys), file),
+                options,
+                catalog -> new SiteFailover(catalog, keys.rootPrefix()));
     }
+
+    /**
+     * Opens a catalog of the services of one site, without failover. That of another site is empty while no link
+     * provides a usable copy.
+     */
+    public static ServiceCatalog openSite(
+            Client client, Source source, SelfPreservationOptions options, Optional<Path> file) {
+        CatalogKeySpace original =
+                new CatalogKeySpace(source.prefix(), source.keys(), InstanceCodec.of(source.keys()), file);
+        if (source.site().equals(SiteShare.LOCAL)) {
+            return new ServiceCatalog(client, original, options, catalog -> SiteOverlay.NONE);
+        }
+        SiteKeys site = new SiteKeys(source.site());
+        return new ServiceCatalog(
+                client,
+                original.copyOf(site, ""),
+                options,
+                catalog -> new ImportedSite(catalog, site, source.keys().rootPrefix()));
+    }
+
+    /**
+     * Services in a site.
+     *
+     * @param site {@link SiteShare#LOCAL} for this one
+     * @param keys those of the registry there
+     * @param prefix {@link DiscoveryKeys#rootPrefix} or {@link DiscoveryKeys#servicePrefix} of these keys
+     */
+    public record Source(String site, DiscoveryKeys keys, String prefix) {}
 
     /**
      * Opens a catalog of instances in another format. Doesn't block; see {@link #ready}.
@@ -128,9 +173,9 @@ public final class ServiceCatalog implements AutoCloseable {
             Client client, InstanceCodec instanceCodec, String prefix, SelfPreservationOptions options) {
         return new ServiceCatalog(
                 client,
-                PrefixCache.open(client, prefix),
-                new KeySpace(prefix, DiscoveryKeys.defaults(), instanceCodec),
-                options);
+                new CatalogKeySpace(prefix, DiscoveryKeys.defaults(), instanceCodec, Optional.empty()),
+                options,
+                catalog -> SiteOverlay.NONE);
     }
 
     /** Returns all known services by name. */
@@ -162,22 +207,32 @@ public final class ServiceCatalog implements AutoCloseable {
     /** Completes when the registry has answered for the first time. Cancel the future if you give up waiting. */
     public CompletableFuture<Map<String, ServiceSnapshot>> ready() {
         CompletableFuture<PrefixSnapshot> ready = cache.ready();
-        return Futures.propagateCancellation(ready, ready.thenApply(known -> services));
+        return Futures.propagateCancellation(
+                ready, ready.thenCompose(known -> loaded).thenApply(all -> services));
     }
 
     /** Returns whether the future of {@link #ready} is done. */
     public boolean isReady() {
-        return cache.isReady();
+        return loaded.isDone();
     }
 
     /** Completes when all changes made before this call are applied and handed to the listeners' executor. */
     public CompletableFuture<Void> syncAsync() {
-        return cache.syncAsync().thenAccept(known -> {});
+        return cache.syncAsync().thenCompose(known -> withSites(sites::syncAsync));
     }
 
     /** Returns how old the data may be: the time since the registry last confirmed it. Normally a few seconds. */
     public Duration age() {
-        return cache.age();
+        Duration ofLink = source().flatMap(SiteShare::link)
+                .filter(link -> link.state() != SiteLink.State.CURRENT)
+                .flatMap(link -> link.age(Instant.now()))
+                .orElse(Duration.ZERO);
+        return Collections.max(List.of(cache.age(), ofLink));
+    }
+
+    /** Returns the site of all services, if they are imported. */
+    Optional<SiteShare> source() {
+        return sites.source();
     }
 
     /** Returns why the registry refuses to send the services, such as a missing permission; empty if it doesn't. */
@@ -185,9 +240,23 @@ public final class ServiceCatalog implements AutoCloseable {
         return cache.refusal();
     }
 
+    boolean hasRegistryAnswered() {
+        return cache.isReady();
+    }
+
+    /** Returns why the registry refuses to send what failover needs to know of other sites; empty if it doesn't. */
+    public synchronized Optional<String> sitesRefusal() {
+        return sites.refusal();
+    }
+
     /** Returns the keys whose values are ignored because they can't be decoded. */
     public Set<ParsedKey> malformedKeys() {
-        return Set.copyOf(malformedKeys);
+        return keySpace.malformedKeys();
+    }
+
+    /** Returns the cache files that the catalog has used so far. Those about other sites are beside the given one. */
+    public List<Path> files() {
+        return keySpace.files();
     }
 
     /** Returns the undecoded keys and values of the latest update. */
@@ -215,61 +284,38 @@ public final class ServiceCatalog implements AutoCloseable {
         Set<String> affected = new LinkedHashSet<>();
         for (KeyDifference difference : update.changes()) {
             KeyValue pair = difference.after().or(difference::before).orElseThrow();
-            keySpace.instanceCodec().parseKey(pair.key()).ifPresent(key -> {
-                apply(key, difference, update.after());
+            keySpace.parse(pair.key()).ifPresent(key -> {
+                apply(key, update.after(), difference.after());
                 affected.add(key.service());
             });
         }
         evaluate(affected, update.after().revision());
     }
 
-    private void apply(ParsedKey key, KeyDifference difference, PrefixSnapshot registry) {
+    private void apply(ParsedKey key, PrefixSnapshot registry, Optional<KeyValue> pair) {
         SelfPreservation preservation =
                 preservations.computeIfAbsent(key.service(), first -> new SelfPreservation(options));
-        malformedKeys.remove(key);
+        keySpace.forgetMalformed(key);
         switch (key.keyType()) {
-            case INSTANCE -> updateInstance(key, difference.after(), registry, preservation);
+            case INSTANCE -> updateInstance(key, keySpace.decodeInstance(key, pair, registry), preservation);
             case OVERRIDE -> {
-                Optional<KeyValue> registered =
-                        registry.get(keySpace.keys().key(key.service(), KeyType.INSTANCE, key.id()));
-                registered.ifPresent(pair -> updateInstance(
-                        new ParsedKey(key.service(), KeyType.INSTANCE, key.id()), registered, registry, preservation));
+                ParsedKey own = new ParsedKey(key.service(), KeyType.INSTANCE, key.id());
+                Optional<KeyValue> registered = keySpace.find(own, registry);
+                if (registered.isPresent()) {
+                    updateInstance(own, keySpace.decodeInstance(own, registered, registry), preservation);
+                }
             }
-            case SETTINGS ->
-                preservation.applySettings(decode(key, difference.after(), DiscoveryJsonCodec::decodeSettings)
-                        .orElse(ServiceSettings.EMPTY));
+            case SETTINGS -> preservation.applySettings(keySpace.decodeSettings(key, pair));
         }
     }
 
-    /** Applies the instance's own registration, with the operator's override on top. */
-    private void updateInstance(
-            ParsedKey key, Optional<KeyValue> registered, PrefixSnapshot registry, SelfPreservation preservation) {
-        Optional<ServiceInstance> instance =
-                decode(key, registered, value -> keySpace.instanceCodec().decode(key, value));
+    private void updateInstance(ParsedKey key, Optional<ServiceInstance> instance, SelfPreservation preservation) {
         if (instance.isPresent()) {
-            Optional<KeyValue> override = registry.get(keySpace.keys().key(key.service(), KeyType.OVERRIDE, key.id()));
-            preservation.put(
-                    decode(
-                                    new ParsedKey(key.service(), KeyType.OVERRIDE, key.id()),
-                                    override,
-                                    DiscoveryJsonCodec::decodeOverride)
-                            .map(found -> found.applyTo(instance.get()))
-                            .orElse(instance.get()),
-                    System.nanoTime());
+            preservation.put(instance.get(), System.nanoTime());
         } else if (acceptsLosses) {
             preservation.discard(key.id());
         } else {
             preservation.remove(key.id(), System.nanoTime());
-        }
-    }
-
-    private <T> Optional<T> decode(ParsedKey key, Optional<KeyValue> pair, Function<Bytes, T> decoder) {
-        try {
-            return pair.map(found -> decoder.apply(found.value()));
-        } catch (MalformedValueException | IllegalArgumentException malformed) {
-            LOG.log(System.Logger.Level.WARNING, "ignored a malformed value of {0}: {1}", key, malformed.getMessage());
-            malformedKeys.add(key);
-            return Optional.empty();
         }
     }
 
@@ -280,9 +326,10 @@ public final class ServiceCatalog implements AutoCloseable {
         for (String name : names) {
             SelfPreservation preservation = preservations.computeIfAbsent(name, first -> new SelfPreservation(options));
             preservation.evaluate(System.nanoTime());
-            if (preservation.snapshot() != snapshot(name)) {
+            ServiceSnapshot seen = overlay(name, preservation, revision);
+            if (seen != snapshot(name)) {
                 changed.add(name);
-                next = next.plus(name, preservation.setRevision(revision));
+                next = seen == ServiceSnapshot.EMPTY ? next.minus(name) : next.plus(name, seen);
             }
             if (preservation.hasLosses()) {
                 if (servicesWithLosses.add(name)) {
@@ -293,6 +340,7 @@ public final class ServiceCatalog implements AutoCloseable {
                 if (preservation.snapshot().isEmpty()) {
                     next = next.minus(name);
                     preservations.remove(name);
+                    servicesWithSites.remove(name);
                 }
             }
         }
@@ -304,11 +352,67 @@ public final class ServiceCatalog implements AutoCloseable {
         if (!closed) {
             prober.probe(preservedInstances());
         }
-        if (!servicesWithLosses.isEmpty() && !isRecheckScheduled && !closed) {
+        if (!(servicesWithLosses.isEmpty() && dueServices.isEmpty()) && !isRecheckScheduled && !closed) {
             isRecheckScheduled = true;
             CompletableFuture.delayedExecutor(RECHECK_SECONDS, TimeUnit.SECONDS, callbacks)
                     .execute(this::recheck);
         }
+    }
+
+    private ServiceSnapshot overlay(String name, SelfPreservation preservation, long revision) {
+        boolean isChanged = preservation.snapshot() != snapshot(name).withoutFailover();
+        ServiceSnapshot stored = isChanged ? preservation.setRevision(revision) : preservation.snapshot();
+        ServiceSnapshot seen = closed ? snapshot(name) : sites.apply(name, stored);
+        if (seen == stored) {
+            servicesWithSites.remove(name);
+            return seen;
+        }
+        servicesWithSites.add(name);
+        return awaitsSites && !services.containsKey(name) ? ServiceSnapshot.EMPTY : seen;
+    }
+
+    /** Waits for the keys about other sites, for a short time at most, and applies them. */
+    private synchronized CompletableFuture<Void> withSites(Supplier<Optional<CompletableFuture<?>>> step) {
+        return step.get()
+                .map(done -> done.handle((result, failure) -> true)
+                        .completeOnTimeout(false, SITES_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                .orElseGet(() -> CompletableFuture.completedFuture(true))
+                .thenRun(this::onSitesKnown);
+    }
+
+    private synchronized void onSitesKnown() {
+        awaitsSites = false;
+        evaluateSites();
+    }
+
+    synchronized void evaluateSites() {
+        evaluate(Set.copyOf(servicesWithSites), cache.snapshot().revision());
+    }
+
+    /** Evaluates a service again in a second. To be called by the overlay. */
+    void evaluateLater(String service) {
+        dueServices.add(service);
+    }
+
+    /** Follows the state of links, for the overlay. */
+    PrefixCache openLinks(String prefix) {
+        PrefixCache links = keySpace.openLinks(client, prefix);
+        Subscription unused = links.addListener(update -> evaluateSites());
+        return links;
+    }
+
+    /** Follows the same services in the copy of a site, for the overlay. */
+    ServiceCatalog openCopy(String site) {
+        CatalogKeySpace copy = keySpace.copyOf(new SiteKeys(site), "." + site + ".copy");
+        ServiceCatalog catalog = new ServiceCatalog(client, copy, options, self -> SiteOverlay.NONE);
+        Subscription unused = catalog.addListener(this::onCopyChanged);
+        return catalog;
+    }
+
+    private synchronized void onCopyChanged(CatalogUpdate update) {
+        Set<String> names = new HashSet<>(update.changed());
+        names.retainAll(servicesWithSites);
+        evaluate(names, cache.snapshot().revision());
     }
 
     /**
@@ -317,13 +421,7 @@ public final class ServiceCatalog implements AutoCloseable {
      * many are. If the registry doesn't answer, short leases are assumed.
      */
     private void requestLeaseTtl(String service, SelfPreservation preservation) {
-        String servicePrefix = keySpace.keys().servicePrefix(service);
-        Optional<KeyValue> remaining = cache
-                .snapshot()
-                .withPrefix(servicePrefix.startsWith(keySpace.prefix()) ? servicePrefix : keySpace.prefix())
-                .stream()
-                .filter(pair -> pair.lease() != 0 && isInstance(pair))
-                .findFirst();
+        Optional<KeyValue> remaining = keySpace.findLeasedInstance(service, cache.snapshot());
         if (remaining.isPresent()) {
             var unused = client.leases().async().find(remaining.get().lease()).thenAccept(found -> {
                 synchronized (this) {
@@ -333,16 +431,10 @@ public final class ServiceCatalog implements AutoCloseable {
         }
     }
 
-    private boolean isInstance(KeyValue pair) {
-        return keySpace.instanceCodec()
-                .parseKey(pair.key())
-                .filter(key -> key.keyType() == KeyType.INSTANCE)
-                .isPresent();
-    }
-
     private List<ServiceInstance> preservedInstances() {
         return servicesWithLosses.stream()
-                .map(this::snapshot)
+                .flatMap(name -> Stream.ofNullable(preservations.get(name)))
+                .map(SelfPreservation::snapshot)
                 .flatMap(snapshot -> snapshot.preserved().stream().flatMap(id -> snapshot.find(id).stream()))
                 .toList();
     }
@@ -371,7 +463,10 @@ public final class ServiceCatalog implements AutoCloseable {
     /** Evaluates again after a while, since no event marks the end of self-preservation. */
     private synchronized void recheck() {
         isRecheckScheduled = false;
-        evaluate(Set.copyOf(servicesWithLosses), cache.snapshot().revision());
+        Set<String> names = new HashSet<>(servicesWithLosses);
+        names.addAll(dueServices);
+        dueServices.clear();
+        evaluate(names, cache.snapshot().revision());
     }
 
     AvailabilityDiagnosis diagnosis(String service) {
@@ -390,6 +485,7 @@ public final class ServiceCatalog implements AutoCloseable {
         synchronized (this) {
             closed = true;
         }
+        sites.close();
         cache.close();
     }
 }

@@ -15,12 +15,16 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.registry.SiteShare;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * The instances of one service, with a client-side load balancer. The guarantee and the limit of {@link ServiceCatalog}
@@ -35,6 +39,7 @@ public final class ServiceView implements AutoCloseable {
     private static final long DIAGNOSIS_TIMEOUT_MILLIS = 1000;
 
     private final String name;
+    private final String label;
     private final ServiceCatalog catalog;
     private final Subscription acks;
     private final LoadBalancerOptions options;
@@ -46,6 +51,7 @@ public final class ServiceView implements AutoCloseable {
     /**
      * Creates a view of a catalog.
      *
+     * @param label names it in metrics
      * @param catalog of this service alone; closed with this view
      * @param acks this consumer's acknowledgements of draining instances; closed with this view
      * @hidden
@@ -53,18 +59,20 @@ public final class ServiceView implements AutoCloseable {
     @Internal
     public ServiceView(
             String name,
+            String label,
             ServiceCatalog catalog,
             Subscription acks,
             LoadBalancerOptions options,
             DiscoveryMetrics metrics) {
         this.name = name;
+        this.label = label;
         this.catalog = catalog;
         this.acks = acks;
         this.options = options;
         this.metrics = metrics;
         this.diagnosis = catalog.diagnosis(name);
         this.defaultBalancer = balancer(options);
-        this.metricsSubscription = metrics.addService(name, this::stats);
+        this.metricsSubscription = metrics.addService(label, this::stats);
         if (metrics != DiscoveryMetrics.NONE) {
             Subscription unused = addListener(this::countPreserved);
         }
@@ -132,9 +140,36 @@ public final class ServiceView implements AutoCloseable {
      */
     public CompletableFuture<DiscoveryException> explain() {
         ServiceSnapshot current = snapshot();
-        return current.size() > 0 && isReady()
-                ? CompletableFuture.completedFuture(diagnosis.noneAvailable(current))
-                : diagnosis.checkRegistry().thenApply(this::preferKnownInstances);
+        return (current.size() > 0 && isReady()
+                        ? CompletableFuture.completedFuture(diagnosis.noneAvailable(current))
+                        : diagnosis.checkRegistry().thenApply(this::preferKnownInstances))
+                .thenApply(this::withSites);
+    }
+
+    private DiscoveryException withSites(DiscoveryException cause) {
+        String others = catalog.sitesRefusal()
+                .map(reason -> " (other sites can't be read: " + reason + "; see pharos services grant --sites)")
+                .orElseGet(() -> sites().stream()
+                        .filter(site -> !site.site().equals(SiteShare.LOCAL))
+                        .map(site -> " (" + site.describe(Instant.now()) + ")")
+                        .collect(Collectors.joining()));
+        if (catalog.source().filter(named -> named.link().isEmpty()).isPresent()) {
+            others += "; if that is this program's own site, set DiscoveryOptions.withSite, or pharos.site in Spring";
+        }
+        return others.isEmpty()
+                ? cause
+                : new DiscoveryException(cause.reason(), cause.getMessage() + others, cause.getCause());
+    }
+
+    /**
+     * Returns where the calls go, and when each other site has last confirmed its instances. Empty for a service that
+     * knows only this site.
+     */
+    public List<SiteShare> sites() {
+        List<SiteShare> known = snapshot().sites();
+        return (known.isEmpty() ? catalog.source().stream() : known.stream())
+                .map(site -> site.seenAfter(age()))
+                .toList();
     }
 
     /**
@@ -172,7 +207,7 @@ public final class ServiceView implements AutoCloseable {
                 .filter(id -> !before.preserved().contains(id))
                 .count();
         if (added > 0) {
-            metrics.add(DiscoveryMeter.PRESERVED, name, added);
+            metrics.add(DiscoveryMeter.PRESERVED, label, added);
         }
     }
 
@@ -235,7 +270,7 @@ public final class ServiceView implements AutoCloseable {
 
     /** Creates a load balancer with other options. Reuse it: it learns from the outcomes of its calls. */
     public ServiceLoadBalancer balancer(LoadBalancerOptions options) {
-        return new ServiceLoadBalancer(this::snapshot, options, meter -> metrics.add(meter, name, 1));
+        return new ServiceLoadBalancer(this::snapshot, options, meter -> metrics.add(meter, label, 1));
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class EtcdNamingClient implements ServiceLocator, AutoCloseable {
     private ServiceView open(String target) {
         EtcdNamingCodec codec = new EtcdNamingCodec(target);
         ServiceCatalog catalog = ServiceCatalog.open(client, codec, codec.prefix(), selfPreservation);
-        return new ServiceView(codec.service(), catalog, () -> {}, loadBalancer, metrics);
+        return new ServiceView(codec.service(), codec.service(), catalog, () -> {}, loadBalancer, metrics);
     }
 
     /**

@@ -3,12 +3,15 @@ package dev.pharos.discovery.grpc;
 import dev.pharos.discovery.grpc.ServiceNameResolver.ResolvedService;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteShare;
 import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +83,12 @@ final class PharosLoadBalancer extends LoadBalancer {
 
     @Override
     public void handleNameResolutionError(Status error) {
+        // Local connections may still work. But only its link decides how long another site gets calls.
+        for (ServiceInstance instance : snapshot.instances()) {
+            if (!instance.site().equals(SiteShare.LOCAL)) {
+                Optional.ofNullable(connections.remove(instance.id())).ifPresent(InstanceConnection::close);
+            }
+        }
         resolutionError = error;
         isResolutionCurrent = true;
         updatePicker();

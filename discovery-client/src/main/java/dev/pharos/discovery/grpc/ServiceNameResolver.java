@@ -64,7 +64,8 @@ final class ServiceNameResolver extends NameResolver {
     /** Returns the name for which server certificates are checked. */
     @Override
     public String getServiceAuthority() {
-        return target.service();
+        // A certificate names the service, without its site.
+        return target.service().endsWith(".pharos") ? view.name() : target.service();
     }
 
     /** Uses the older listener type, which all versions of gRPC have. */
@@ -106,7 +107,8 @@ final class ServiceNameResolver extends NameResolver {
         } while (!pendingUpdates.compareAndSet(handled, 0));
     }
 
-    private void sendAddresses(ServiceSnapshot snapshot) {
+    private void sendAddresses(ServiceSnapshot known) {
+        ServiceSnapshot snapshot = known.forFilter(options.filter());
         Listener current = listener;
         List<ServiceInstance> matching =
                 snapshot.available().stream().filter(options.filter()).toList();
@@ -121,7 +123,7 @@ final class ServiceNameResolver extends NameResolver {
             current.onAddresses(groups, attributes);
         } else if (isInitialWaitOver) {
             view.explain().thenAccept(cause -> {
-                if (view.snapshot() == snapshot) {
+                if (view.snapshot() == known) {
                     current.onError(Status.UNAVAILABLE
                             .withDescription(cause.getMessage())
                             .withCause(cause));

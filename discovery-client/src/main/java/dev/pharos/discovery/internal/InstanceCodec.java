@@ -6,6 +6,7 @@ import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads the keys and values with which instances are registered, in the format of this module or another one.
@@ -24,6 +25,11 @@ public interface InstanceCodec {
 
     /** Returns the codec for the format of this module. */
     static InstanceCodec of(DiscoveryKeys keys) {
+        return of(keys, UnaryOperator.identity());
+    }
+
+    /** Returns the codec for the format of this module, which changes each instance that it reads. */
+    static InstanceCodec of(DiscoveryKeys keys, UnaryOperator<ServiceInstance> change) {
         return new InstanceCodec() {
             @Override
             public Optional<ParsedKey> parseKey(Bytes key) {
@@ -32,7 +38,7 @@ public interface InstanceCodec {
 
             @Override
             public ServiceInstance decode(ParsedKey parsedKey, Bytes value) {
-                return DiscoveryJsonCodec.decodeInstance(parsedKey.service(), parsedKey.id(), value);
+                return change.apply(DiscoveryJsonCodec.decodeInstance(parsedKey.service(), parsedKey.id(), value));
             }
         };
     }

@@ -18,7 +18,11 @@ public interface LoadBalancingStrategy {
         return pool -> {
             WeightedInstance one = pool.pickRandom();
             WeightedInstance other = pool.pickRandom();
-            return other.load() < one.load() ? other : one;
+            // The first draw alone chooses the site, so that each one gets its share.
+            return other.load() < one.load()
+                            && other.instance().site().equals(one.instance().site())
+                    ? other
+                    : one;
         };
     }
 

@@ -2,7 +2,9 @@ package dev.pharos.discovery.loadbalancer;
 
 import dev.pharos.discovery.metrics.DiscoveryMeter;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.registry.FailoverPolicy;
 import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteShare;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Client-side load balancer: picks an instance of a service for each call.
@@ -24,9 +27,6 @@ import java.util.function.Supplier;
 public final class ServiceLoadBalancer {
     private static final long SLOW_START_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final double MIN_SLOW_START_FACTOR = 0.1;
-    /** Preferred instances get at most this multiple of their usual calls; the rest goes to the others. */
-    private static final double MAX_LOAD_FACTOR = 1.4;
-
     private final Supplier<ServiceSnapshot> source;
     private final LoadBalancerOptions options;
     private final Consumer<DiscoveryMeter> metrics;
@@ -106,8 +106,9 @@ public final class ServiceLoadBalancer {
         return new PickedInstance(this, instance);
     }
 
-    private synchronized CachedPool rebuildPool(ServiceSnapshot snapshot, long nanos) {
-        if (snapshot != cachedPool.snapshot()) {
+    private synchronized CachedPool rebuildPool(ServiceSnapshot known, long nanos) {
+        ServiceSnapshot snapshot = known.forFilter(options.filter());
+        if (known != cachedPool.snapshot()) {
             callStats.keySet().removeIf(id -> snapshot.find(id).isEmpty());
         }
         long nowMillis = System.currentTimeMillis();
@@ -121,7 +122,7 @@ public final class ServiceLoadBalancer {
         List<WeightedInstance> preferred =
                 preferZone(snapshot, healthy.isEmpty() ? available : preferRegistered(snapshot, healthy));
         Optional<InstancePool> pool = preferred.isEmpty() ? Optional.empty() : Optional.of(new InstancePool(preferred));
-        cachedPool = new CachedPool(snapshot, pool, nextChangeNanos(available, nanos));
+        cachedPool = new CachedPool(known, pool, nextChangeNanos(available, nanos));
         return cachedPool;
     }
 
@@ -160,10 +161,24 @@ public final class ServiceLoadBalancer {
         }
         double usualShare = snapshot.instances().stream()
                 .filter(options.filter())
-                .filter(this::isInPreferredZone)
+                .filter(instance -> instance.site().equals(SiteShare.LOCAL) && isInPreferredZone(instance))
                 .mapToDouble(ServiceInstance::weight)
                 .sum();
-        return prefer(one -> isInPreferredZone(one.instance()), usualShare, candidates);
+        if (snapshot.sites().isEmpty()) {
+            return prefer(one -> isInPreferredZone(one.instance()), usualShare, candidates);
+        }
+        // Zones divide the calls that stay in this site, and leave the shares of the others as they are.
+        Predicate<WeightedInstance> isLocal = one -> one.instance().site().equals(SiteShare.LOCAL);
+        List<WeightedInstance> local = prefer(
+                one -> isInPreferredZone(one.instance()),
+                usualShare,
+                candidates.stream().filter(isLocal).toList());
+        double factor = share(candidates, isLocal) / share(local, isLocal);
+        return Stream.concat(
+                        local.stream()
+                                .map(one -> new WeightedInstance(one.instance(), one.share() * factor, one.stats())),
+                        candidates.stream().filter(isLocal.negate()))
+                .toList();
     }
 
     /**
@@ -176,7 +191,7 @@ public final class ServiceLoadBalancer {
             Predicate<WeightedInstance> isPreferred, double usualShare, List<WeightedInstance> candidates) {
         double own = share(candidates, isPreferred);
         double others = share(candidates, isPreferred.negate());
-        double keptShare = usualShare == 0 ? 0 : Math.min(1, MAX_LOAD_FACTOR * own / usualShare);
+        double keptShare = usualShare == 0 ? 0 : Math.min(1, FailoverPolicy.MAX_LOAD_FACTOR * own / usualShare);
         if (keptShare == 0 || others == 0) {
             return candidates;
         }

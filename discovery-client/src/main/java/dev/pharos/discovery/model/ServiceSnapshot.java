@@ -1,12 +1,15 @@
 package dev.pharos.discovery.model;
 
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.wire.registry.SiteShare;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePSet;
 import org.pcollections.MapPSet;
@@ -17,14 +20,18 @@ import org.pcollections.TreePMap;
  */
 public final class ServiceSnapshot {
     /** The snapshot of an unknown service. */
-    public static final ServiceSnapshot EMPTY =
-            new ServiceSnapshot(0, TreePMap.empty(), HashTreePSet.empty(), HashTreePSet.empty(), ServiceSettings.EMPTY);
+    public static final ServiceSnapshot EMPTY = new ServiceSnapshot(
+            0, TreePMap.empty(), HashTreePSet.empty(), HashTreePSet.empty(), ServiceSettings.EMPTY, null);
 
     private final long revision;
     private final TreePMap<String, ServiceInstance> byId;
     private final MapPSet<String> preserved;
     private final MapPSet<String> draining;
     private final ServiceSettings settings;
+    private final @Nullable Sites sites;
+
+    private record Sites(List<SiteShare> shares, ServiceSnapshot stored) {}
+
     /** Computed on first use. */
     private volatile @Nullable List<ServiceInstance> available;
 
@@ -33,17 +40,19 @@ public final class ServiceSnapshot {
             TreePMap<String, ServiceInstance> byId,
             MapPSet<String> preserved,
             MapPSet<String> draining,
-            ServiceSettings settings) {
+            ServiceSettings settings,
+            @Nullable Sites sites) {
         this.revision = revision;
         this.byId = byId;
         this.preserved = preserved;
         this.draining = draining;
         this.settings = settings;
+        this.sites = sites;
     }
 
     /** Returns this snapshot with another revision. */
     public ServiceSnapshot withRevision(long newRevision) {
-        return new ServiceSnapshot(newRevision, byId, preserved, draining, settings);
+        return new ServiceSnapshot(newRevision, byId, preserved, draining, settings, sites);
     }
 
     /** Adds or replaces an instance. */
@@ -51,20 +60,50 @@ public final class ServiceSnapshot {
         String id = instance.id();
         MapPSet<String> nowDraining =
                 instance.status() == InstanceStatus.DRAINING ? draining.plus(id) : draining.minus(id);
-        return new ServiceSnapshot(revision, byId.plus(id, instance), preserved.minus(id), nowDraining, settings);
+        return new ServiceSnapshot(
+                revision, byId.plus(id, instance), preserved.minus(id), nowDraining, settings, sites);
     }
 
     public ServiceSnapshot with(ServiceSettings others) {
-        return new ServiceSnapshot(revision, byId, preserved, draining, others);
+        return new ServiceSnapshot(revision, byId, preserved, draining, others, sites);
     }
 
     public ServiceSnapshot without(String id) {
-        return new ServiceSnapshot(revision, byId.minus(id), preserved.minus(id), draining.minus(id), settings);
+        return new ServiceSnapshot(revision, byId.minus(id), preserved.minus(id), draining.minus(id), settings, sites);
     }
 
     /** Adds an instance that the registry has lost and self-preservation keeps. */
     public ServiceSnapshot withPreserved(ServiceInstance lost) {
-        return new ServiceSnapshot(revision, byId.plus(lost.id(), lost), preserved.plus(lost.id()), draining, settings);
+        return new ServiceSnapshot(
+                revision, byId.plus(lost.id(), lost), preserved.plus(lost.id()), draining, settings, sites);
+    }
+
+    /**
+     * Returns this snapshot as the result of dividing the calls among sites.
+     *
+     * @hidden
+     */
+    @Internal
+    public ServiceSnapshot withSites(List<SiteShare> shares, ServiceSnapshot stored) {
+        return new ServiceSnapshot(revision, byId, preserved, draining, settings, new Sites(shares, stored));
+    }
+
+    /**
+     * Returns where the calls go, and how current the knowledge of each site is. Empty for a service that knows only
+     * the caller's own site. The weights of the instances already reflect these shares.
+     */
+    public List<SiteShare> sites() {
+        return sites == null ? List.of() : sites.shares();
+    }
+
+    /** Returns this snapshot, or {@link #withoutFailover} if no instance that gets calls suits a caller's filter. */
+    public ServiceSnapshot forFilter(Predicate<ServiceInstance> filter) {
+        return sites == null || available().stream().anyMatch(filter) ? this : sites.stored();
+    }
+
+    /** Returns the service as it would be without failover to other sites. */
+    public ServiceSnapshot withoutFailover() {
+        return sites == null ? this : sites.stored();
     }
 
     /** Returns the registry's revision of the last change. */

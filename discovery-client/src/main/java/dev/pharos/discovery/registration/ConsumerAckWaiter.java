@@ -1,6 +1,7 @@
 package dev.pharos.discovery.registration;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
@@ -8,6 +9,8 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.internal.ConsumerAck;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.FailoverPolicy;
 import dev.pharos.wire.value.Bytes;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +45,18 @@ final class ConsumerAckWaiter implements WatchListener {
         Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
         waiter.done.whenComplete((all, failure) -> watcher.close());
         return waiter.done;
+    }
+
+    /** Completes with whether other sites may call the service. Their callers can't acknowledge. Never fails. */
+    static CompletableFuture<Boolean> isExported(Client client, String settingsKey) {
+        return client.kv()
+                .async()
+                .get(Get.key(settingsKey))
+                .thenApply(found -> found.first()
+                        .map(pair -> FailoverPolicy.of(DiscoveryJsonCodec.decodeSettings(pair.value())))
+                        .filter(FailoverPolicy::isExported)
+                        .isPresent())
+                .exceptionally(unknown -> false);
     }
 
     @Override

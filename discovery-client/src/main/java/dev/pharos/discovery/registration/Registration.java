@@ -69,6 +69,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private final Subscription sessionSubscription;
     private final PersistentKey key;
     private final String ackPrefix;
+    private final String settingsKey;
     private final Duration drainTimeout;
     private final Executor callbacks;
     private final RegistrationMetrics metrics;
@@ -101,6 +102,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         this.published = new PublishedInstance(instance, isChecked, request.isPortWanted() ? address.problem() : "");
         this.drainTimeout = request.options().drainTimeout();
         this.ackPrefix = keys.consumerAckPrefix(instance.service());
+        this.settingsKey = keys.settingsKey(instance.service());
         this.callbacks = client.dispatcher().serialExecutor();
 
         this.keyName = keys.key(instance.service(), KeyType.INSTANCE, instance.id());
@@ -402,7 +404,10 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                     () -> mode == DrainMode.KNOWN_CONSUMERS_ONLY
                             ? CompletableFuture.completedFuture(false)
                             : access.isWatched(keyName, drainTimeout));
-            Futures.awaitCompletion(acknowledged, drainTimeout);
+            // Callers in other sites get the whole time.
+            CompletableFuture<Void> isSafe = ConsumerAckWaiter.isExported(client, settingsKey)
+                    .thenCompose(isExported -> isExported ? new CompletableFuture<>() : acknowledged);
+            Futures.awaitCompletion(isSafe, drainTimeout);
             acknowledged.cancel(false);
         } else {
             LOG.log(

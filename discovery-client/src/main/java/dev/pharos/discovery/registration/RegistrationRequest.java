@@ -66,6 +66,16 @@ public record RegistrationRequest(
         return new RegistrationRequest(service, id, Optional.of(name), ports, attributes, weight, status, options);
     }
 
+    /**
+     * Sets the address for callers in other sites, such as that of a gateway. It is kept among the attributes, so set
+     * those first.
+     *
+     * @param address {@code HOST}, or {@code HOST:PORT} for another main port
+     */
+    public RegistrationRequest withWanAddress(String address) {
+        return withAttributes(attributes.with(InstanceAttributes.WAN_ADDRESS, address));
+    }
+
     /** Adds a port. The first one is the main port. */
     public RegistrationRequest port(String name, int number) {
         Map<String, Integer> more = new LinkedHashMap<>(ports);

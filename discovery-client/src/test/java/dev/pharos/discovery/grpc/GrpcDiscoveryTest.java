@@ -17,6 +17,8 @@ import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
 import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -28,9 +30,11 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -119,6 +123,28 @@ final class GrpcDiscoveryTest {
         while (!TestGrpcServer.ask(channel).equals(name)) {
             Thread.onSpinWait();
         }
+    }
+
+    @Test
+    void a_named_site_gets_calls_until_its_link_is_dropped() throws IOException {
+        SiteKeys site = new SiteKeys("far");
+        var confirmed = Optional.of(new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO));
+        client.kv()
+                .put(
+                        "sites/far/discovery/" + service + "/instances/x",
+                        "{host:'127.0.0.1',ports:{grpc:" + serve("far").port() + "}}");
+        client.kv().put(site.usableKey("discovery/"), "");
+        client.kv()
+                .put(
+                        site.reportKey("discovery/"),
+                        new SiteLink.Report("box", "", Duration.ofMinutes(1), confirmed, "", "").encode());
+        ManagedChannel channel = channel(GrpcDiscovery.channel(discovery, service + ".service.far.pharos"));
+        assertThat(TestGrpcServer.ask(channel)).isEqualTo("far");
+        assertThat(channel.authority()).isEqualTo(service);
+
+        client.kv().delete(site.usableKey("discovery/"));
+
+        assertThatThrownBy(() -> awaitAnswerFrom("nobody", channel)).hasMessageContaining("UNAVAILABLE");
     }
 
     @ParameterizedTest

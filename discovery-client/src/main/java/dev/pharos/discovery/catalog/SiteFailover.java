@@ -1,0 +1,209 @@
+package dev.pharos.discovery.catalog;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.wire.registry.FailoverPolicy;
+import dev.pharos.wire.registry.FailoverPolicy.Division;
+import dev.pharos.wire.registry.FailoverPolicy.Site;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.registry.SiteShare;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the instances of other sites to the services that ask for it, with weights that give each site the share of
+ * {@link FailoverPolicy#divide}. So every reader of a catalog fails over alike, by following the weights.
+ *
+ * <p>It follows nothing until a service has such a setting, and then only the sites that have a link.
+ */
+final class SiteFailover implements SiteOverlay {
+    /** The largest weight while several sites get calls. It is high enough for small shares to survive rounding. */
+    private static final int MAX_WEIGHT = 1000;
+
+    private final ServiceCatalog catalog;
+    private final String registryPrefix;
+
+    /** The copies that were needed so far, by site. */
+    private final Map<String, ServiceCatalog> copies = new HashMap<>();
+
+    /** For each service that fails over, by site. */
+    private final Map<String, Map<String, Recovery>> recoveries = new HashMap<>();
+
+    private @Nullable PrefixCache links;
+
+    /** A site loses capacity at once, and regains it at a steady rate. */
+    private record Recovery(double regained, double capacity, long atNanos) {
+        Recovery next(double newCapacity, long nowNanos, Duration returnTime) {
+            double reached = Math.min(capacity, regained + (double) (nowNanos - atNanos) / returnTime.toNanos());
+            return new Recovery(
+                    returnTime.isZero() ? newCapacity : Math.min(newCapacity, reached), newCapacity, nowNanos);
+        }
+    }
+
+    SiteFailover(ServiceCatalog catalog, String registryPrefix) {
+        this.catalog = catalog;
+        this.registryPrefix = registryPrefix;
+    }
+
+    @Override
+    public ServiceSnapshot apply(String service, ServiceSnapshot local) {
+        FailoverPolicy policy = FailoverPolicy.of(local.settings());
+        if (!policy.usesOtherSites()) {
+            recoveries.remove(service);
+            return local;
+        }
+        List<Site> sites = policy.order().stream()
+                .map(name ->
+                        name.equals(SiteShare.LOCAL) ? siteOf(name, Optional.empty(), local) : remote(name, service))
+                .toList();
+        Map<String, Recovery> now = recover(service, sites, policy.returnTime());
+        Division division = FailoverPolicy.divide(
+                sites,
+                site -> now.containsKey(site.name()) ? now.get(site.name()).regained() : site.preferredCapacity());
+        return merge(local, sites, division).withSites(division.shares(), local);
+    }
+
+    static Site siteOf(String name, Optional<SiteLink> link, ServiceSnapshot service) {
+        return new Site(name, link, FailoverPolicy.of(service.settings()), service.instances(), service.preserved());
+    }
+
+    private Site remote(String name, String service) {
+        if (links == null) {
+            links = catalog.openLinks(SiteKeys.LINKS);
+        }
+        Optional<SiteLink> link = ImportedSite.linkOf(links, new SiteKeys(name), registryPrefix);
+        if (link.filter(SiteLink::isUsable).isEmpty()) {
+            return siteOf(name, link, ServiceSnapshot.EMPTY);
+        }
+        return siteOf(
+                name, link, copies.computeIfAbsent(name, catalog::openCopy).snapshot(service));
+    }
+
+    /** A site that is still being loaded has no past, so that a program that starts doesn't wait for its return. */
+    private Map<String, Recovery> recover(String service, List<Site> sites, Duration returnTime) {
+        Map<String, Recovery> before = recoveries.getOrDefault(service, Map.of());
+        Map<String, Recovery> after = new HashMap<>();
+        long now = System.nanoTime();
+        for (Site site : sites) {
+            Recovery previous = before.get(site.name());
+            double capacity = site.preferredCapacity();
+            if (previous != null) {
+                after.put(site.name(), previous.next(capacity, now, returnTime));
+            } else if (isLoaded(site.name())) {
+                after.put(site.name(), new Recovery(capacity, capacity, now));
+            }
+        }
+        recoveries.put(service, after);
+        if (after.values().stream().anyMatch(recovery -> recovery.regained() < recovery.capacity())) {
+            catalog.evaluateLater(service);
+        }
+        return after;
+    }
+
+    private boolean isLoaded(String site) {
+        ServiceCatalog copy = copies.get(site);
+        return site.equals(SiteShare.LOCAL)
+                ? catalog.hasRegistryAnswered()
+                : requireNonNull(links).isReady() && (copy == null || copy.isReady());
+    }
+
+    /** Sites without a share are left out, except that local instances stay listed, with the weight 0. */
+    private static ServiceSnapshot merge(ServiceSnapshot local, List<Site> sites, Division division) {
+        double[] factors = weightFactors(sites, division);
+        ServiceSnapshot merged = local;
+        for (int i = 0; i < factors.length; i++) {
+            Site site = sites.get(i);
+            boolean isLocal = site.name().equals(SiteShare.LOCAL);
+            if (isLocal ? factors[i] == 1 && site.held().isEmpty() : factors[i] == 0) {
+                continue;
+            }
+            for (ServiceInstance stored : site.instances()) {
+                double weight = stored.weight() * factors[i];
+                ServiceInstance instance = stored.withId(isLocal ? stored.id() : stored.id() + "@" + site.name())
+                        .withWeight((int) Math.ceil(Math.min(weight, Math.max(MAX_WEIGHT, stored.weight()))));
+                if (!site.held().contains(stored.id())) {
+                    merged = merged.with(instance);
+                } else {
+                    merged = division.isCovered() ? merged.without(instance.id()) : merged.withPreserved(instance);
+                }
+            }
+        }
+        return merged;
+    }
+
+    /** Returns by how much the weights of each site are multiplied: by 1 if it gets all calls. */
+    private static double[] weightFactors(List<Site> sites, Division division) {
+        double[] factors =
+                division.shares().stream().mapToDouble(SiteShare::share).toArray();
+        if (Arrays.stream(factors).filter(share -> share > 0).count() < 2) {
+            return factors;
+        }
+        double heaviest = 0;
+        for (int i = 0; i < factors.length; i++) {
+            Site site = sites.get(i);
+            List<ServiceInstance> called = site.instances().stream()
+                    .filter(one -> one.isAvailable()
+                            && !(division.isCovered() && site.held().contains(one.id())))
+                    .toList();
+            if (factors[i] > 0) {
+                factors[i] /= called.stream()
+                        .mapToDouble(ServiceInstance::effectiveWeight)
+                        .sum();
+                heaviest = Math.max(
+                        heaviest,
+                        factors[i]
+                                * called.stream()
+                                        .mapToInt(ServiceInstance::weight)
+                                        .max()
+                                        .orElse(0));
+            }
+        }
+        double scale = MAX_WEIGHT / heaviest;
+        return Arrays.stream(factors).map(factor -> factor * scale).toArray();
+    }
+
+    @Override
+    public Optional<CompletableFuture<?>> whenLoaded() {
+        return Optional.ofNullable(links)
+                .map(known -> known.ready().thenCompose(loaded -> allCopies(ServiceCatalog::ready)));
+    }
+
+    @Override
+    public Optional<CompletableFuture<?>> syncAsync() {
+        return Optional.ofNullable(links)
+                .map(known -> known.syncAsync().thenCompose(synced -> allCopies(ServiceCatalog::syncAsync)));
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return Optional.ofNullable(links)
+                .flatMap(PrefixCache::refusal)
+                .or(() -> copies.values().stream()
+                        .flatMap(copy -> copy.refusal().stream())
+                        .findFirst());
+    }
+
+    private CompletableFuture<Void> allCopies(Function<ServiceCatalog, CompletableFuture<?>> action) {
+        synchronized (catalog) {
+            catalog.evaluateSites();
+            return CompletableFuture.allOf(copies.values().stream().map(action).toArray(CompletableFuture<?>[]::new));
+        }
+    }
+
+    @Override
+    public void close() {
+        Optional.ofNullable(links).ifPresent(PrefixCache::close);
+        copies.values().forEach(ServiceCatalog::close);
+    }
+}
