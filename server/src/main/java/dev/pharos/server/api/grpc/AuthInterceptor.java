@@ -253,7 +253,13 @@ public final class AuthInterceptor implements ServerInterceptor {
             if (isCancelled || call.isEnded()) {
                 return;
             }
-            if (refusal.isEmpty()) {
+            // The name of a copy's home helps more than advice about grants.
+            Optional<Status> ofCopy = refusal.isEmpty() || refusal.get().error() == EtcdError.PERMISSION_DENIED
+                    ? CopyGuard.check(request, member)
+                    : Optional.empty();
+            if (ofCopy.isPresent()) {
+                call.end(ofCopy.get(), new Metadata());
+            } else if (refusal.isEmpty()) {
                 service.onMessage(request);
             } else if (service instanceof RefusalListener stream) {
                 call.auditWatch(refusal.get().error().toStatus());

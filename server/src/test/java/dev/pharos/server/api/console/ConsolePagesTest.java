@@ -10,15 +10,20 @@ import com.google.gson.JsonPrimitive;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -91,6 +96,25 @@ class ConsolePagesTest {
             }
             assertThat(listed.equals(keys)).as(view).isTrue();
         }
+    }
+
+    @Test
+    void the_sites_have_their_links_and_their_shares_of_the_calls() {
+        SiteKeys site = new SiteKeys("far");
+        SiteLink.Confirmation now = new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO);
+        String report = new SiteLink.Report("box", "", Duration.ofMinutes(10), Optional.of(now), "", "").encode();
+        client.put("sites/far/spread/orders/instances/x", INSTANCE);
+        client.put(site.reportKey("spread/"), report);
+        client.put(site.usableKey("spread/"), "");
+        client.put("spread/orders/instances/y", INSTANCE);
+        client.put("spread/orders/settings", "{failover:far,min-instances:4}");
+
+        JsonObject page = client.page("sites?folder=spread");
+
+        assertThat(page.get("links").toString()).contains("\"state\":\"stale\"", "no agent has reported");
+        assertThat(page.get("services"))
+                .isEqualTo(json("[{name:orders,isExported:false,sites:[{site:'',share:0.25,available:1,drained:false},"
+                        + "{site:far,share:0.75,available:1,drained:false,link:stale}]}]"));
     }
 
     @Test

@@ -39,6 +39,8 @@ class ConsoleSecurityTest {
             "keys?prefix=h",
             "search?text=e",
             "search?text=e&values=true",
+            "sites",
+            "sites?folder=hidden",
             "leases",
             "leases?lease=1",
             "haproxy?folder=hidden",

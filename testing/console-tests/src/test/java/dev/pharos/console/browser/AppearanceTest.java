@@ -28,6 +28,7 @@ class AppearanceTest {
             "coordination", "scheduler-2:7000",
             "keys?prefix=config/orders/&key=config/orders/database", "db-2.internal",
             "leases", "locks/daily-report",
+            "sites", "--import",
             "haproxy", "--publish",
             "access", "etcdctl auth enable"));
 

@@ -25,6 +25,7 @@ public final class PageRenderer {
     private static final Map<String, Page> PAGES = Map.of(
             "overview", OverviewPage::render,
             "services", ServicesPage::render,
+            "sites", SitesPage::render,
             "coordination", CoordinationPage::render,
             "keys", KeysPage::render,
             "leases", LeasesPage::render,

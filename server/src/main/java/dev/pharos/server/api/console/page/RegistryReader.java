@@ -38,7 +38,7 @@ final class RegistryReader {
             Optional<ServiceInstance> registered,
             Optional<EncodedKeyValue> overridePair,
             Optional<InstanceOverride> override) {
-        private Optional<ServiceInstance> effective() {
+        Optional<ServiceInstance> effective() {
             return registered.map(
                     own -> override.map(given -> given.applyTo(own)).orElse(own));
         }
@@ -63,6 +63,10 @@ final class RegistryReader {
     RegistryReader(KeyReader keys, String folder) {
         this.keys = keys;
         this.layout = requested(() -> new DiscoveryKeys(folder));
+    }
+
+    DiscoveryKeys layout() {
+        return layout;
     }
 
     /** Returns the first part of the registry's keys. */

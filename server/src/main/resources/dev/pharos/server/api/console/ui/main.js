@@ -8,6 +8,7 @@ import { KeysPage } from './pages/keys.js';
 import { LeasesPage } from './pages/leases.js';
 import { OverviewPage } from './pages/overview.js';
 import { ServicesPage } from './pages/services.js';
+import { SitesPage } from './pages/sites.js';
 import { linkTo, linkWith, route } from './route.js';
 import { SearchDialog } from './search.js';
 import { formatTime, language, loadLanguage, t, translations } from './text.js';
@@ -18,6 +19,7 @@ import { html, render, stored, useEffect, useLayoutEffect, useRef, useState } fr
 const PAGES = {
   overview: { title: () => t('Overview'), View: OverviewPage },
   services: { title: () => t('Services'), View: ServicesPage },
+  sites: { title: () => t('Sites'), View: SitesPage },
   coordination: { title: () => t('Locks and elections'), View: CoordinationPage },
   keys: { title: () => t('Keys'), View: KeysPage },
   leases: { title: () => t('Leases'), View: LeasesPage },
