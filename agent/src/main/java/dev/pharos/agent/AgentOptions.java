@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Name;
 import picocli.CommandLine.Command;
@@ -73,15 +72,15 @@ final class AgentOptions implements AgentCommand {
             description = "domains of the services, such as pharos,consul")
     List<Name> domains = List.of();
 
-    @Option(names = "--datacenter", paramLabel = "NAME", description = "label of this cluster in names")
-    String datacenter = "dc1";
-
     @Option(
-            names = "--remote-datacenter",
-            paramLabel = "NAME=URLS",
-            description = "another cluster, with the same credentials; repeatable")
+            names = "--site",
+            paramLabel = "NAME",
+            description = "name of this cluster's site; with it, DNS also serves the sites that it imports")
     @Nullable
-    Map<String, String> remoteDatacenters;
+    String site;
+
+    @Mixin
+    final ImportFlags imports = new ImportFlags();
 
     @Option(
             names = "--dns-ttl",

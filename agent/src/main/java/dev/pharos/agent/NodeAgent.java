@@ -1,16 +1,15 @@
 package dev.pharos.agent;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsServer;
 import dev.pharos.agent.dns.DnsZone;
-import dev.pharos.agent.dns.FollowedServices;
 import dev.pharos.agent.dns.ServiceIndex;
 import dev.pharos.agent.dns.ServiceZone;
+import dev.pharos.agent.dns.SiteIndexes;
 import dev.pharos.agent.dns.SkyDnsPublisher;
 import dev.pharos.agent.dns.SkyDnsZone;
 import dev.pharos.agent.http.AgentApi;
+import dev.pharos.agent.link.ImportLink;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
@@ -27,16 +26,13 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,16 +76,16 @@ final class NodeAgent {
     private void open() throws IOException {
         Optional<InetSocketAddress> dnsAddress = AgentLifecycle.parseAddress("--dns-addr", options.dnsAddress);
         String urls = options.cluster.urls();
+        List<ImportFlags.Import> imports = options.imports.parse(options.site, keys, nodeName());
         own(timer::shutdown);
         lockDataDir();
         Optional<EtcdProxy> proxy = openEndpoint(urls);
         Client client = own(options.cluster.connect(urls));
-        // The publisher of SkyDNS records needs all services.
-        ServiceIndex index = openIndex(
-                client,
-                options.datacenter,
-                options.skyDnsPublished != null ? Integer.MAX_VALUE : options.maxCopiedKeys);
-        List<DnsZone> zones = new ArrayList<>(serviceZones(index));
+        SiteIndexes sites = openSites(client);
+        ServiceIndex index = sites.local();
+        startLinks(imports, client);
+        List<DnsZone> zones = new ArrayList<>();
+        options.domains.forEach(domain -> zones.add(new ServiceZone(domain, sites, options.dns())));
         zones.addAll(openSkyDns(client, index));
         InetAddress ownAddress = dnsAddress
                 .map(InetSocketAddress::getAddress)
@@ -146,30 +142,40 @@ final class NodeAgent {
         }
     }
 
-    private ServiceIndex openIndex(Client client, String datacenter, int maxCopiedKeys) throws IOException {
+    private SiteIndexes openSites(Client client) throws IOException {
         if (options.maxCopiedKeys < 0) {
             throw new IllegalArgumentException("--copy-up-to must not be negative; with 0, nothing is copied");
         }
-        Path file = options.dataDir.resolve(URLEncoder.encode(datacenter, UTF_8) + ".services");
-        return own(new ServiceIndex(client, new FollowedServices.Options(datacenter, keys, file, maxCopiedKeys)));
+        // The publisher of SkyDNS records needs all services.
+        int maxCopiedKeys = options.skyDnsPublished != null ? Integer.MAX_VALUE : options.maxCopiedKeys;
+        SiteIndexes sites =
+                own(new SiteIndexes(client, Optional.ofNullable(options.site), keys, options.dataDir, maxCopiedKeys));
+        sites.addMetrics(metrics);
+        return sites;
     }
 
-    private List<DnsZone> serviceZones(ServiceIndex local) throws IOException {
-        Map<String, ServiceIndex> indexes =
-                new LinkedHashMap<>(Map.of(options.datacenter.toLowerCase(Locale.ROOT), local));
-        Map<String, String> remotes = Objects.requireNonNullElse(options.remoteDatacenters, Map.of());
-        for (Map.Entry<String, String> remote : remotes.entrySet()) {
-            String name = remote.getKey();
-            if (indexes.containsKey(name.toLowerCase(Locale.ROOT))) {
-                throw new IllegalArgumentException(
-                        "two datacenters are named " + name + "; --datacenter names this agent's own");
-            }
-            Client client = own(options.cluster.connect(remote.getValue()));
-            indexes.put(name.toLowerCase(Locale.ROOT), openIndex(client, name, options.maxCopiedKeys));
+    private void startLinks(List<ImportFlags.Import> imports, Client client) {
+        List<ImportLink> links = new ArrayList<>();
+        for (ImportFlags.Import site : imports) {
+            Client source = own(site.client().build());
+            site.links().forEach(link -> links.add(own(new ImportLink(source, client, link))));
         }
-        return options.domains.stream()
-                .<DnsZone>map(domain -> new ServiceZone(domain, indexes, options.dns()))
-                .toList();
+        metrics.addSamples(
+                "link_active",
+                "Whether this agent is the one that runs the link.",
+                () -> links.stream()
+                        .map(link -> new ProgramMetrics.Sample(
+                                Map.of(
+                                        "site",
+                                        link.options().site().site(),
+                                        "prefix",
+                                        link.options().prefix()),
+                                link.isActive() ? 1 : 0))
+                        .toList());
+    }
+
+    private String nodeName() {
+        return options.node != null ? options.node : AgentLifecycle.hostName();
     }
 
     private List<DnsZone> openSkyDns(Client client, ServiceIndex index) {
@@ -195,7 +201,7 @@ final class NodeAgent {
     private ServiceDefinition.Defaults defaults(String host, Commands commands) {
         InstanceAttributes attributes = InstanceAttributes.EMPTY
                 .withZone(Objects.requireNonNullElse(options.zone, ""))
-                .with(ServiceIndex.NODE, options.node != null ? options.node : AgentLifecycle.hostName());
+                .with(ServiceIndex.NODE, nodeName());
         return new ServiceDefinition.Defaults(host, attributes, commands);
     }
 

@@ -10,13 +10,14 @@ final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.agent")
             .allow("dns")
             .allow("registration")
+            .allow("link")
             .allow("relay")
             .allow("listen")
             .allow("view", "relay")
             .allow("watch", "relay")
             .allow("proxy", "relay", "listen", "view", "watch")
             .allow("http", "dns", "registration", "listen", "proxy")
-            .allow(PackageMap.ENTRANCE, "dns", "registration", "listen", "proxy", "http");
+            .allow(PackageMap.ENTRANCE, "dns", "registration", "link", "listen", "proxy", "http");
 
     @Test
     void the_agent_follows_the_architecture_rules() {

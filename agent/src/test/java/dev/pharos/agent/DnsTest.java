@@ -62,13 +62,15 @@ class DnsTest {
                 "orders/instances/d",
                 "{host:'10.0.0.4',ports:{http:83},status:'failing',metadata:{health:'disk full'}}");
         try (Client other = Client.connect(remote.endpoint())) {
+            other.kv().put("discovery/orders/settings", "{export:true}");
             other.kv().put("discovery/orders/instances/far", "{host:'10.2.0.1',ports:{http:80}}");
         }
         dns = TestAgent.in(folder);
         agent = dns.start(
                 cluster.endpoint(),
                 "--dns-domain=pharos,consul",
-                "--remote-datacenter=dc2=" + remote.endpoint(),
+                "--site=dc1",
+                "--import=dc2=" + remote.endpoint(),
                 "--skydns-domain=example.org",
                 "--skydns-publish=svc.example.org");
         dns.awaitAnswer("orders.service.pharos", Type.A, "10.0.0.1", "10.0.0.2");
@@ -105,7 +107,7 @@ class DnsTest {
     }
 
     @Test
-    void labels_choose_tags_zones_versions_and_datacenters() throws IOException {
+    void labels_choose_tags_zones_versions_and_sites() throws IOException {
         for (String filter : List.of("canary", "x.y", "v2", "2.1", "eu-1a", "canary.eu-1a")) {
             assertThat(dns.lookUp(filter + ".orders.service.dc1.pharos", Type.A))
                     .as(filter)

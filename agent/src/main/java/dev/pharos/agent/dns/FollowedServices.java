@@ -13,6 +13,8 @@ import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteShare;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -91,10 +93,20 @@ public final class FollowedServices implements AutoCloseable {
     /**
      * Where the services come from, and where their copies go.
      *
+     * @param site the one that they are imported from, or {@link SiteShare#LOCAL}
+     * @param keys those of the registry in that site
      * @param file has the copy of all services. A folder beside it has those of single ones
      * @param maxCopiedKeys the size of the largest registry that is copied as a whole
      */
-    public record Options(String datacenter, DiscoveryKeys keys, Path file, int maxCopiedKeys) {
+    record Options(String site, DiscoveryKeys keys, Path file, int maxCopiedKeys) {
+        /** Returns the keys in this site's cluster. */
+        private DiscoveryKeys storedKeys() {
+            return site.equals(SiteShare.LOCAL) ? keys : new SiteKeys(site).copyOf(keys);
+        }
+
+        private String label() {
+            return site.equals(SiteShare.LOCAL) ? "the registry" : "the copy of the site " + site;
+        }
 
         private Path folder() {
             return file.resolveSibling(file.getFileName() + ".d");
@@ -148,7 +160,7 @@ public final class FollowedServices implements AutoCloseable {
 
     /** No service has an empty name. */
     private PrefixCache openPulse() {
-        PrefixCache opened = PrefixCache.open(client, options.keys().rootPrefix() + "/", options.pulseFile());
+        PrefixCache opened = PrefixCache.open(client, options.storedKeys().rootPrefix() + "/", options.pulseFile());
         pulse = opened;
         return opened;
     }
@@ -156,7 +168,7 @@ public final class FollowedServices implements AutoCloseable {
     private void measure() {
         client.kv()
                 .async()
-                .get(Get.prefix(options.keys().rootPrefix()).countOnly())
+                .get(Get.prefix(options.storedKeys().rootPrefix()).countOnly())
                 .whenCompleteAsync(
                         (found, failure) -> {
                             if (isClosed) {
@@ -191,10 +203,7 @@ public final class FollowedServices implements AutoCloseable {
         copy.catalog
                 .ready()
                 .thenAccept(services -> LOG.log(
-                        System.Logger.Level.INFO,
-                        "the registry of {0} has answered; services: {1}",
-                        options.datacenter(),
-                        services.size()));
+                        System.Logger.Level.INFO, "{0} has answered; services: {1}", options.label(), services.size()));
         copy.catalog.addListener(update -> serial.execute(() -> {
             int keys = copy.catalog.rawSnapshot().size();
             if (keys > options.maxCopiedKeys() && whole == copy && copy.catalog.isReady() && !isClosed) {
@@ -215,8 +224,8 @@ public final class FollowedServices implements AutoCloseable {
         isOnDemand = true;
         LOG.log(
                 System.Logger.Level.INFO,
-                "the registry of {0} has {1} keys, and --copy-up-to is {2}; following the services that are asked for",
-                options.datacenter(),
+                "{0} has {1} keys, and --copy-up-to is {2}; following the services that are asked for",
+                options.label(),
                 keys,
                 options.maxCopiedKeys());
     }
@@ -268,7 +277,7 @@ public final class FollowedServices implements AutoCloseable {
         client.kv()
                 .async()
                 .withTimeout(SEARCH_TIMEOUT)
-                .get(Get.prefix(options.keys().servicePrefix(name)).countOnly())
+                .get(Get.prefix(options.storedKeys().servicePrefix(name)).countOnly())
                 .thenComposeAsync(
                         found -> onFound(name, found.count(), new Search(now, done, OptionalLong.of(now))), serial)
                 .whenComplete((loaded, failure) -> done.complete(null));
@@ -344,16 +353,19 @@ public final class FollowedServices implements AutoCloseable {
         /** Completes when the listener has got the services, from the registry or from the file. */
         final CompletableFuture<Void> filled = new CompletableFuture<>();
 
-        private final Path file;
-
         private Set<String> names = Set.of();
 
         private boolean isDiscarded;
 
         Copy(String prefix, Path file) {
-            this.file = file;
-            this.catalog = ServiceCatalog.open(
-                    client, options.keys(), prefix, SelfPreservationOptions.defaults(), Optional.of(file));
+            SelfPreservationOptions guard = SelfPreservationOptions.defaults();
+            this.catalog = options.site().equals(SiteShare.LOCAL)
+                    ? ServiceCatalog.open(client, options.keys(), prefix, guard, Optional.of(file))
+                    : ServiceCatalog.openSite(
+                            client,
+                            new ServiceCatalog.Source(options.site(), options.keys(), prefix),
+                            guard,
+                            Optional.of(file));
             catalog.addListener(update -> serial.execute(() -> onUpdate(update)));
             // An empty registry causes no update. A full one must not count as filled before its services are here.
             catalog.ready().thenAccept(first -> {
@@ -384,7 +396,7 @@ public final class FollowedServices implements AutoCloseable {
                 isDiscarded = true;
                 catalog.close();
                 names.forEach(name -> listener.accept(name, Optional.empty()));
-                delete(file);
+                catalog.files().forEach(FollowedServices::delete);
             }
         }
     }

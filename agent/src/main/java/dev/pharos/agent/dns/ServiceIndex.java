@@ -7,12 +7,14 @@ import dev.pharos.client.Client;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.internal.text.GoDuration;
 import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteShare;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +26,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 
-/** The services of one datacenter, prepared for questions by name, by node and by address. Thread-safe. */
+/** The services of one site, prepared for questions by name, by node and by address. Thread-safe. */
 public final class ServiceIndex implements AutoCloseable {
     /** The key in an instance's metadata that names its machine. */
     public static final String NODE = "node";
@@ -81,11 +84,26 @@ public final class ServiceIndex implements AutoCloseable {
         }
     }
 
-    /** @param instances in the order of their ids */
-    record Service(Set<String> spellings, List<Instance> instances, long revision, Optional<Duration> ttl) {}
+    /**
+     * A service.
+     *
+     * @param instances in the order of their ids, with those of the other sites that get calls
+     * @param own the instances as they would be without failover
+     */
+    record Service(
+            Set<String> spellings,
+            List<Instance> instances,
+            List<Instance> own,
+            List<SiteShare> sites,
+            long revision,
+            Optional<Duration> ttl) {
+        Service withoutFailover() {
+            return new Service(spellings, own, own, List.of(), revision, ttl);
+        }
+    }
 
     /** Starts to follow a registry. */
-    public ServiceIndex(Client client, FollowedServices.Options options) throws IOException {
+    ServiceIndex(Client client, FollowedServices.Options options) throws IOException {
         this.followed = new FollowedServices(client, options, this::update);
     }
 
@@ -98,14 +116,14 @@ public final class ServiceIndex implements AutoCloseable {
         Map<String, ServiceSnapshot> names = spellings.computeIfAbsent(label, first -> new TreeMap<>());
         names.compute(name, (same, previous) -> changed.orElse(null));
         List<ServiceSnapshot> snapshots = List.copyOf(names.values());
-        List<Instance> instances = snapshots.stream()
-                .flatMap(snapshot -> snapshot.instances().stream()
-                        .map(each -> new Instance(
-                                each,
-                                DnsRecords.parseAddress(each.host()),
-                                snapshot.preserved().contains(each.id()))))
-                .toList();
-        instances.forEach(this::add);
+        List<Instance> instances = instancesOf(snapshots.stream());
+        List<Instance> own =
+                snapshots.stream().allMatch(snapshot -> snapshot.sites().isEmpty())
+                        ? instances
+                        : instancesOf(snapshots.stream().map(ServiceSnapshot::withoutFailover));
+        // Starts to resolve host names before the first question needs them.
+        Stream.concat(instances.stream(), own.stream()).forEach(this::addressesOf);
+        own.forEach(this::add);
         Service before;
         if (snapshots.isEmpty()) {
             spellings.remove(label);
@@ -116,6 +134,8 @@ public final class ServiceIndex implements AutoCloseable {
                     new Service(
                             Set.copyOf(names.keySet()),
                             instances,
+                            own,
+                            snapshots.get(0).sites(),
                             snapshots.get(0).revision(),
                             ttlOf(snapshots.get(0))));
         }
@@ -123,11 +143,19 @@ public final class ServiceIndex implements AutoCloseable {
             countEndings(label, before == null ? 1 : -1);
         }
         if (before != null) {
-            Set<Instance> kept = new HashSet<>(instances);
-            before.instances().stream()
-                    .filter(instance -> !kept.contains(instance))
-                    .forEach(this::remove);
+            Set<Instance> kept = new HashSet<>(own);
+            before.own().stream().filter(instance -> !kept.contains(instance)).forEach(this::remove);
         }
+    }
+
+    private static List<Instance> instancesOf(Stream<ServiceSnapshot> snapshots) {
+        return snapshots
+                .flatMap(snapshot -> snapshot.instances().stream()
+                        .map(each -> new Instance(
+                                each,
+                                DnsRecords.parseAddress(each.host()),
+                                snapshot.preserved().contains(each.id()))))
+                .toList();
     }
 
     private void countEndings(String label, int change) {
@@ -153,8 +181,6 @@ public final class ServiceIndex implements AutoCloseable {
     }
 
     private void add(Instance instance) {
-        // Starts to resolve a host name before the first question needs it.
-        List<InetAddress> unused = addressesOf(instance);
         instance.address()
                 .ifPresent(address -> byAddress
                         .computeIfAbsent(address, first -> ConcurrentHashMap.newKeySet())
@@ -178,6 +204,10 @@ public final class ServiceIndex implements AutoCloseable {
     /** Returns how old the services may be. */
     public Duration age() {
         return followed.age();
+    }
+
+    Map<String, Service> services() {
+        return Collections.unmodifiableMap(services);
     }
 
     Optional<Service> find(String label) {

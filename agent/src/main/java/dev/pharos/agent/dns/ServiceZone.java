@@ -1,7 +1,5 @@
 package dev.pharos.agent.dns;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.pharos.agent.dns.ServiceIndex.Instance;
 import dev.pharos.agent.dns.ServiceIndex.Service;
 import dev.pharos.wire.registry.InstanceAttributes;
@@ -9,11 +7,11 @@ import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -36,7 +34,8 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
 /**
- * The registered services under names like Consul's. Each may have a datacenter in front of the domain.
+ * The registered services under names like Consul's. Each may have a site in front of the domain, and then there is
+ * no failover.
  *
  * <pre>
  *   [FILTER.]SERVICE.service        the instances that take calls; a filter is a tag, a zone or a version
@@ -60,33 +59,27 @@ public final class ServiceZone implements DnsZone {
 
     private final Name origin;
     private final DnsOptions options;
-    private final Datacenter local;
-    private final Map<String, Datacenter> datacenters = new HashMap<>();
+    private final SiteIndexes sites;
 
-    /** @param addressDomain the domain of the targets of its SRV records */
-    private record Datacenter(ServiceIndex index, Name addressDomain) {}
+    /**
+     * The site that a question is about.
+     *
+     * @param name empty if the question names none, and may be answered with the instances of others
+     * @param addressDomain the domain of the targets of its SRV records
+     */
+    private record Site(String name, ServiceIndex index, String addressDomain) {
+        Optional<Service> find(String label) {
+            return index.find(label).map(service -> name.isEmpty() ? service : service.withoutFailover());
+        }
+    }
 
     /** A question for instances. A port's name counts only for instances that have it; for others it is a filter. */
     private record Selection(Service service, List<String> filter, String portOrFilter) {}
 
-    /**
-     * Creates the zone.
-     *
-     * @param indexes by the names of their datacenters, in lower case; the first is this agent's own
-     * @throws IllegalArgumentException if a datacenter has a name that can't be a label here
-     */
-    public ServiceZone(Name origin, Map<String, ServiceIndex> indexes, DnsOptions options) {
+    public ServiceZone(Name origin, SiteIndexes sites, DnsOptions options) {
         this.origin = origin;
+        this.sites = sites;
         this.options = options;
-        indexes.forEach((name, index) -> {
-            Optional<Name> addressDomain = DnsRecords.parseName("addr." + name + "." + origin);
-            if (addressDomain.isEmpty() || !name.matches("[a-z0-9][a-z0-9-]*") || KINDS.contains(name)) {
-                throw new IllegalArgumentException(
-                        "\"" + name + "\" can't name a datacenter; use letters, digits and hyphens, as in dc1");
-            }
-            datacenters.put(name, new Datacenter(index, addressDomain.get()));
-        });
-        this.local = requireNonNull(datacenters.get(indexes.keySet().iterator().next()));
     }
 
     @Override
@@ -97,11 +90,8 @@ public final class ServiceZone implements DnsZone {
     @Override
     public Answer lookUp(Name name, int type) {
         List<String> labels = DnsRecords.labelsBefore(name, origin);
-        Datacenter datacenter = local;
-        if (!labels.isEmpty() && datacenters.containsKey(last(labels))) {
-            datacenter = requireNonNull(datacenters.get(labels.remove(labels.size() - 1)));
-        }
-        Duration age = datacenter.index().age();
+        Site site = takeSite(labels);
+        Duration age = site.index().age();
         String kind = !labels.isEmpty() && KINDS.contains(last(labels)) ? labels.remove(labels.size() - 1) : "";
         boolean hasUnderscores = labels.size() <= 2 && labels.stream().allMatch(label -> label.startsWith("_"));
         // A resolver that asks label by label gives up at NXDOMAIN (RFC 8020), so the names on the way exist.
@@ -110,17 +100,28 @@ public final class ServiceZone implements DnsZone {
         }
         Optional<Answer> answer = switch (kind.isEmpty() && hasUnderscores ? SERVICE : kind) {
             case SERVICE ->
-                datacenter.index().followed().isOnDemand()
-                        ? Optional.of(loadService(name, type, labels, datacenter))
-                        : lookUpService(name, type, labels, datacenter, age);
-            case "node" -> lookUpNode(name, type, String.join(".", labels), datacenter.index());
+                site.index().followed().isOnDemand()
+                        ? Optional.of(loadService(name, type, labels, site))
+                        : lookUpService(name, type, labels, site, age);
+            case "node" -> lookUpNode(name, type, String.join(".", labels), site.index());
             case "addr" -> lookUpAddress(name, type, String.join(".", labels));
             default -> Optional.empty();
         };
-        if (answer.isEmpty() && kind.equals(SERVICE) && datacenter.index().isEnding(String.join(".", labels))) {
+        if (answer.isEmpty() && kind.equals(SERVICE) && site.index().isEnding(String.join(".", labels))) {
             return Answer.of(List.of(), age);
         }
         return answer.orElseGet(() -> Answer.noSuchName(age));
+    }
+
+    /** Removes the last label if it names a site. */
+    private Site takeSite(List<String> labels) {
+        String label = labels.isEmpty() ? "" : last(labels);
+        Optional<ServiceIndex> named = label.equals(sites.name()) ? Optional.of(sites.local()) : sites.imported(label);
+        if (named.isEmpty()) {
+            return new Site("", sites.local(), "addr." + sites.name() + "." + origin);
+        }
+        labels.remove(labels.size() - 1);
+        return new Site(label, named.get(), "addr." + label + "." + origin);
     }
 
     private static String last(List<String> labels) {
@@ -128,8 +129,8 @@ public final class ServiceZone implements DnsZone {
     }
 
     /** The registry knows services only by their exact names, so the question's own spelling is tried, too. */
-    private Answer loadService(Name name, int type, List<String> labels, Datacenter datacenter) {
-        ServiceIndex index = datacenter.index();
+    private Answer loadService(Name name, int type, List<String> labels, Site site) {
+        ServiceIndex index = site.index();
         FollowedServices followed = index.followed();
         Set<String> names = new HashSet<>(possibleServices(labels));
         for (String label : possibleServices(labels)) {
@@ -139,7 +140,7 @@ public final class ServiceZone implements DnsZone {
                 .filter(followed::isFollowed)
                 .map(followed::age)
                 .max(Comparator.naturalOrder())
-                .flatMap(age -> lookUpService(name, type, labels, datacenter, age));
+                .flatMap(age -> lookUpService(name, type, labels, site, age));
         if (known.isPresent()) {
             // What looks like a filter may be part of the name of another service.
             Future<?> unused = followed.load(names, RARE_SEARCH);
@@ -151,7 +152,7 @@ public final class ServiceZone implements DnsZone {
         boolean isLoaded = loading.isDone();
         Duration age =
                 names.stream().map(followed::age).max(Comparator.naturalOrder()).orElseGet(index::age);
-        Answer answer = lookUpService(name, type, labels, datacenter, age)
+        Answer answer = lookUpService(name, type, labels, site, age)
                 .orElseGet(() ->
                         index.isEnding(String.join(".", labels)) ? Answer.of(List.of(), age) : Answer.noSuchName(age));
         return new Answer(answer.rcode(), answer.entries(), answer.age(), isLoaded ? null : loading);
@@ -172,37 +173,41 @@ public final class ServiceZone implements DnsZone {
                 && labels.get(1).startsWith("_");
     }
 
-    private Optional<Answer> lookUpService(
-            Name name, int type, List<String> labels, Datacenter datacenter, Duration age) {
-        ServiceIndex index = datacenter.index();
+    private Optional<Answer> lookUpService(Name name, int type, List<String> labels, Site site, Duration age) {
+        ServiceIndex index = site.index();
         if (labels.size() > 1 && labels.get(0).equals("why")) {
             return Optional.of(
                     type == Type.TXT
-                            ? explain(name, select(labels.subList(1, labels.size()), index), age)
+                            ? explain(name, select(labels.subList(1, labels.size()), site), site, age)
                             : Answer.of(List.of(), index.age()));
         }
-        return select(labels, index).flatMap(selection -> {
-            List<Instance> chosen = new ArrayList<>();
-            for (Instance instance : selection.service().instances()) {
-                if (reasonToLeaveOut(instance, selection).isEmpty()) {
-                    chosen.add(instance);
-                }
+        return select(labels, site).flatMap(selection -> {
+            List<Instance> chosen = choose(selection.service().instances(), selection);
+            if (chosen.isEmpty()) {
+                // The sites that get the calls may have no instance for this filter.
+                chosen = choose(selection.service().own(), selection);
             }
             return chosen.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(answer(name, type, shuffle(chosen), selection, datacenter)
-                            .withAge(age));
+                    : Optional.of(
+                            answer(name, type, shuffle(chosen), selection, site).withAge(age));
         });
     }
 
+    private List<Instance> choose(List<Instance> instances, Selection selection) {
+        return instances.stream()
+                .filter(instance -> reasonToLeaveOut(instance, selection).isEmpty())
+                .toList();
+    }
+
     /** The name of a service may have dots, so the longest one that exists is taken. */
-    private static Optional<Selection> select(List<String> labels, ServiceIndex index) {
+    private static Optional<Selection> select(List<String> labels, Site site) {
         if (isRfc2782(labels)) {
             String second = labels.get(1).substring(1);
-            return index.find(labels.get(0).substring(1)).map(service -> new Selection(service, List.of(), second));
+            return site.find(labels.get(0).substring(1)).map(service -> new Selection(service, List.of(), second));
         }
         for (int start = 0; start < labels.size(); start++) {
-            Optional<Service> service = index.find(String.join(".", labels.subList(start, labels.size())));
+            Optional<Service> service = site.find(String.join(".", labels.subList(start, labels.size())));
             if (service.isPresent()) {
                 return Optional.of(new Selection(service.get(), labels.subList(0, start), ""));
             }
@@ -273,16 +278,16 @@ public final class ServiceZone implements DnsZone {
         return shuffled;
     }
 
-    private Answer answer(Name name, int type, List<Instance> instances, Selection selection, Datacenter datacenter) {
+    private Answer answer(Name name, int type, List<Instance> instances, Selection selection, Site site) {
         long ttl = selection.service().ttl().orElse(options.ttl()).toSeconds();
-        ServiceIndex index = datacenter.index();
+        ServiceIndex index = site.index();
         if (type == Type.A || type == Type.AAAA) {
             return addresses(name, type, ttl, instances, index);
         }
         List<Entry> entries = new ArrayList<>();
         for (Instance instance : instances.subList(0, Math.min(instances.size(), options.answerLimit()))) {
             if (type == Type.SRV) {
-                srv(name, ttl, instance, selection.portOrFilter(), datacenter).ifPresent(entries::add);
+                srv(name, ttl, instance, selection.portOrFilter(), site).ifPresent(entries::add);
             } else if (type == Type.TXT) {
                 entries.add(Entry.of(DnsRecords.text(name, ttl, describe(instance.registered()))));
             }
@@ -307,19 +312,18 @@ public final class ServiceZone implements DnsZone {
         return new Answer(hasAddress ? Rcode.NOERROR : Rcode.SERVFAIL, entries, index.age());
     }
 
-    private static Optional<Entry> srv(Name name, long ttl, Instance instance, String portName, Datacenter datacenter) {
+    private static Optional<Entry> srv(Name name, long ttl, Instance instance, String portName, Site site) {
         ServiceInstance registered = instance.registered();
         int port = portName.isEmpty()
                 ? registered.port()
                 : namedPort(registered, portName).orElseGet(registered::port);
         int weight = DnsRecords.srvWeightOf(registered);
         String host = instance.address()
-                .map(address -> HexFormat.of().formatHex(address.getAddress()) + "." + datacenter.addressDomain())
+                .map(address -> HexFormat.of().formatHex(address.getAddress()) + "." + site.addressDomain())
                 .orElse(registered.host());
         return DnsRecords.parseName(host).map(target -> {
             List<Record> addresses = new ArrayList<>();
-            datacenter
-                    .index()
+            site.index()
                     .addressesOf(instance)
                     .forEach(address -> addresses.add(DnsRecords.address(target, ttl, address)));
             return new Entry(new SRVRecord(name, DClass.IN, ttl, 1, weight, port, target), addresses);
@@ -337,12 +341,17 @@ public final class ServiceZone implements DnsZone {
     }
 
     /** It is about the copy itself, so it is given however old that is. */
-    private Answer explain(Name name, Optional<Selection> selection, Duration age) {
+    private Answer explain(Name name, Optional<Selection> selection, Site site, Duration age) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 age.equals(NEVER_FILLED)
                         ? "the registry has never answered"
                         : "the registry last answered " + age.toSeconds() + " s ago");
+        sites.link(site.name())
+                .ifPresent(link -> lines.add("site " + link.site() + ": " + link.describe(Instant.now())));
+        selection.ifPresent(found -> found.service()
+                .sites()
+                .forEach(share -> lines.add(share.seenAfter(age).describe(Instant.now()))));
         lines.add(selection
                 .map(found -> "instances: " + found.service().instances().size() + ", last changed in revision "
                         + found.service().revision())
@@ -389,8 +398,8 @@ public final class ServiceZone implements DnsZone {
 
     @Override
     public Answer lookUpReverse(Name name) {
-        ServiceIndex index = local.index();
-        Name localDomain = new Name(local.addressDomain(), 1);
+        ServiceIndex index = sites.local();
+        String localDomain = sites.name() + "." + origin;
         List<Entry> entries = DnsRecords.parseReverse(name).map(index::at).orElse(List.of()).stream()
                 .map(instance -> instance.node().isEmpty()
                         ? instance.registered().service() + ".service."

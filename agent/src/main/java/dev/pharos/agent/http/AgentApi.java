@@ -47,7 +47,7 @@ public final class AgentApi implements AutoCloseable {
      *
      * @param files the definitions of the operator, which it only lists
      * @param saved the definitions that it has been given
-     * @param index the services of this agent's own datacenter
+     * @param index the services of this agent's own site
      */
     public record Sources(
             ServiceDefinitionFolder files,

@@ -1,0 +1,153 @@
+package dev.pharos.agent.dns;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.internal.program.ProgramMetrics;
+import dev.pharos.client.internal.program.ProgramMetrics.Sample;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.registry.SiteShare;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The services of this site, and those of each site that a link imports, whichever agent runs it. Thread-safe. */
+public final class SiteIndexes implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(SiteIndexes.class.getName());
+
+    /** Consul's name for a datacenter that has none. */
+    private static final String DEFAULT_NAME = "dc1";
+
+    private final Client client;
+    private final String name;
+    private final DiscoveryKeys keys;
+    private final Path folder;
+    private final int maxCopiedKeys;
+    private final ServiceIndex local;
+    private final Optional<PrefixCache> linkKeys;
+    private final Map<String, ServiceIndex> imported = new ConcurrentHashMap<>();
+    private volatile List<SiteLink> links = List.of();
+    private boolean isClosed;
+
+    /**
+     * Starts to follow the registry.
+     *
+     * @param site the name of this one. Without it, no others are followed, and the user needs no grants for them
+     * @param folder for the copies on disk
+     */
+    public SiteIndexes(Client client, Optional<String> site, DiscoveryKeys keys, Path folder, int maxCopiedKeys)
+            throws IOException {
+        this.client = client;
+        this.name = new SiteKeys(site.orElse(DEFAULT_NAME)).site();
+        this.keys = keys;
+        this.folder = folder;
+        this.maxCopiedKeys = maxCopiedKeys;
+        this.local = open(SiteShare.LOCAL, name + ".services");
+        this.linkKeys = site.map(named -> PrefixCache.open(client, SiteKeys.LINKS, folder.resolve("sites.links")));
+        linkKeys.ifPresent(cache -> {
+            onLinks(cache.snapshot());
+            Subscription unused = cache.addListener(update -> onLinks(update.after()));
+        });
+    }
+
+    private ServiceIndex open(String site, String file) throws IOException {
+        return new ServiceIndex(client, new FollowedServices.Options(site, keys, folder.resolve(file), maxCopiedKeys));
+    }
+
+    /** The index of a site whose link was removed stays, and is empty. */
+    private synchronized void onLinks(PrefixSnapshot snapshot) {
+        links = SiteLink.readAll(snapshot.keyValues().stream()
+                .collect(Collectors.toMap(pair -> pair.key().toUtf8(), KeyValue::value, (one, other) -> one)));
+        for (SiteLink link : links) {
+            if (!isClosed && link.prefix().equals(keys.rootPrefix()) && !imported.containsKey(link.site())) {
+                try {
+                    imported.put(link.site(), open(link.site(), link.site() + ".imported"));
+                } catch (IOException failure) {
+                    LOG.log(System.Logger.Level.WARNING, "can''t follow the site {0}: {1}", link.site(), failure);
+                }
+            }
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    public ServiceIndex local() {
+        return local;
+    }
+
+    Optional<ServiceIndex> imported(String site) {
+        return Optional.ofNullable(imported.get(site));
+    }
+
+    private Stream<SiteLink> links() {
+        return linkKeys.stream().flatMap(cache -> links.stream().map(link -> link.seenAfter(cache.age())));
+    }
+
+    /** Returns the link for the services of a site. */
+    Optional<SiteLink> link(String site) {
+        return links().filter(link -> link.site().equals(site) && link.prefix().equals(keys.rootPrefix()))
+                .findFirst();
+    }
+
+    /** Declares the metrics of all links of this site, and of where calls go. */
+    public void addMetrics(ProgramMetrics metrics) {
+        metrics.addSamples(
+                "link_state",
+                "1 for the state of a link: waiting, current, stale or dropped.",
+                () -> links().map(link -> new Sample(
+                                Map.of(
+                                        "site",
+                                        link.site(),
+                                        "prefix",
+                                        link.prefix(),
+                                        "state",
+                                        link.state().text()),
+                                1))
+                        .toList());
+        metrics.addSamples(
+                "link_age_seconds",
+                "At most how long ago the source has confirmed a copy.",
+                () -> links().map(link -> new Sample(
+                                Map.of("site", link.site(), "prefix", link.prefix()),
+                                link.age(Instant.now())
+                                        .map(age -> (double) age.toSeconds())
+                                        .orElse(Double.POSITIVE_INFINITY)))
+                        .toList());
+        metrics.addSamples("site_share", "The part of a service's calls that goes to a site.", () -> {
+            List<Sample> samples = new ArrayList<>();
+            local.services()
+                    .forEach((service, known) -> known.sites()
+                            .forEach(share -> samples.add(new Sample(
+                                    Map.of(
+                                            "service",
+                                            service,
+                                            "site",
+                                            share.site().equals(SiteShare.LOCAL) ? name : share.site()),
+                                    share.share()))));
+            return samples;
+        });
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        linkKeys.ifPresent(PrefixCache::close);
+        imported.values().forEach(ServiceIndex::close);
+        local.close();
+    }
+}

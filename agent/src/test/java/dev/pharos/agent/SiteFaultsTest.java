@@ -1,0 +1,228 @@
+package dev.pharos.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Operation;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.registry.SiteKeys;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three sites import from each other over slow lines, while faults strike at random. Whenever a checkpoint is complete,
+ * its copy must equal the source at that revision.
+ */
+@Timeout(900)
+@Tag("nightly")
+final class SiteFaultsTest {
+    private static final String PREFIX = "config/";
+    private static final int ROUNDS = Integer.getInteger("pharos.sites.rounds", 21);
+
+    private final long seed = Long.getLong("pharos.seed", System.nanoTime());
+    private final Random random = new Random(seed);
+    private final List<Line> lines = new ArrayList<>();
+
+    /** Two agents of the target that import from the source, and the states that the source has had. */
+    private record Line(
+            TestSite source,
+            TestSite target,
+            FaultInjectingProxy proxy,
+            List<Process> agents,
+            List<NavigableMap<Long, Map<String, String>>> histories) {
+        void startAgent() throws IOException {
+            agents.add(target.newAgent()
+                    .startProcess(
+                            target.cluster.endpoint(),
+                            "--site=" + target.name,
+                            "--import=" + source.name + "=" + proxy.endpoint(),
+                            "--import-prefix=" + source.name + "=" + PREFIX));
+        }
+    }
+
+    @Test
+    void every_copy_equals_its_source_at_a_known_revision(@TempDir Path folder) throws Exception {
+        try (TestSite a = new TestSite(folder, "a");
+                TestSite b = new TestSite(folder, "b");
+                TestSite c = new TestSite(folder, "c")) {
+            try {
+                connect(a, b, 25);
+                connect(b, c, 60);
+                connect(c, a, 100);
+                for (int round = 0; round < ROUNDS; round++) {
+                    strike(lines.get(round % lines.size()), round % 7);
+                }
+                for (Line line : lines) {
+                    checkHistory(line);
+                }
+            } catch (AssertionError failure) {
+                throw new AssertionError("with -Dpharos.seed=" + seed, failure);
+            } finally {
+                lines.forEach(line -> {
+                    line.agents().forEach(Process::destroyForcibly);
+                    line.proxy().close();
+                });
+            }
+        }
+    }
+
+    private void connect(TestSite source, TestSite target, int oneWayMillis) throws IOException {
+        Line line = new Line(
+                source,
+                target,
+                FaultInjectingProxy.forServer(source.cluster.endpoint()),
+                new ArrayList<>(),
+                new ArrayList<>());
+        line.proxy().delay(() -> Duration.ofMillis(oneWayMillis));
+        lines.add(line);
+        source.put(PREFIX + "fixed", "");
+        startHistory(line);
+        write(line);
+        line.startAgent();
+        line.startAgent();
+    }
+
+    private void strike(Line line, int fault) throws Exception {
+        TestSite source = line.source();
+        write(line);
+        switch (fault) {
+            case 0 -> line.proxy().dropRequests();
+            case 1 -> line.proxy().dropResponses();
+            case 2 -> {
+                line.agents().remove(0).destroyForcibly().waitFor();
+                line.startAgent();
+            }
+            case 3 -> pauseAgents(line);
+            case 4 -> {
+                line.target().cluster.member(0).stop();
+                write(line);
+                line.target().cluster.member(0).start();
+            }
+            case 5 -> {
+                lines.forEach(this::checkHistory);
+                line.proxy().block();
+                write(line);
+                source.client
+                        .kv()
+                        .compact(source.client.kv().get(Get.key("any")).revision());
+            }
+            default -> restore(line);
+        }
+        write(line);
+        line.proxy().heal();
+        line.proxy().delay(() -> Duration.ofMillis(ThreadLocalRandom.current().nextInt(25, 100)));
+        write(line);
+        line.target().awaitCopy(source, PREFIX);
+        line.target().awaitCopy(source, "discovery/");
+    }
+
+    /** Each agent in turn wakes up after the other one has taken over, and believes that it is still active. */
+    private void pauseAgents(Line line) throws Exception {
+        for (Process agent : line.agents()) {
+            TestAgent.run("kill", "-STOP", Long.toString(agent.pid()));
+            write(line);
+            line.target().awaitCopy(line.source(), PREFIX);
+            write(line);
+            TestAgent.run("kill", "-CONT", Long.toString(agent.pid()));
+        }
+    }
+
+    private void restore(Line line) throws Exception {
+        line.source().backUp();
+        write(line);
+        line.target().awaitCopy(line.source(), PREFIX);
+        line.proxy().block();
+        line.source().restore();
+        startHistory(line);
+    }
+
+    /** Changes the source, and notes its state after each revision. */
+    private void write(Line line) {
+        TestSite source = line.source();
+        TestAgent.await(() -> source.export("orders"));
+        for (int i = 0; i < 20; i++) {
+            String name = Integer.toString(random.nextInt(10));
+            Operation[] changes = random.nextInt(3) == 0
+                    ? new Operation[] {Delete.prefix(PREFIX + name), Delete.key("discovery/orders/instances/" + name)}
+                    : Stream.concat(
+                                    IntStream.range(0, 1 + random.nextInt(120))
+                                            .mapToObj(key -> Put.of(
+                                                    PREFIX + name + random.nextInt(3) + "/" + key,
+                                                    "" + random.nextInt())),
+                                    Stream.of(Put.of(
+                                            "discovery/orders/instances/" + name,
+                                            TestSite.instance("h" + random.nextInt()))))
+                            .toArray(Operation[]::new);
+            note(line, source.client.kv().commit(Txn.of(changes)).revision());
+        }
+    }
+
+    private static void startHistory(Line line) {
+        line.histories().add(0, new TreeMap<>());
+        TestAgent.await(
+                () -> note(line, line.source().client.kv().get(Get.key("any")).revision()));
+    }
+
+    private static void note(Line line, long revision) {
+        line.histories().get(0).put(revision, TestSite.read(line.source().client, PREFIX, revision));
+    }
+
+    /** Checks all checkpoints that the target still has in its history. */
+    private void checkHistory(Line line) {
+        SiteKeys keys = new SiteKeys(line.source().name);
+        Client target = line.target().client;
+        long revision = 0;
+        try {
+            while (true) {
+                Optional<KeyValue> checkpoint = target.kv()
+                        .get(Get.key(keys.checkpointPrefix() + PREFIX).atRevision(revision))
+                        .first();
+                if (checkpoint.isEmpty()) {
+                    return;
+                }
+                long ofSource = JsonParser.parseString(checkpoint.get().value().toUtf8())
+                        .getAsJsonObject()
+                        .get("revision")
+                        .getAsLong();
+                if (ofSource > 0) {
+                    // Revisions that weren't noted changed other keys, and have the state of the one before.
+                    List<Map<String, String>> states = line.histories().stream()
+                            .flatMap(history -> Stream.ofNullable(history.floorEntry(ofSource)))
+                            .map(Map.Entry::getValue)
+                            .toList();
+                    Map<String, String> copy = TestSite.read(
+                            target, keys.copyPrefix() + PREFIX, checkpoint.get().modRevision());
+                    assertThat(states.contains(copy))
+                            .as("%s at revision %d", keys, ofSource)
+                            .isTrue();
+                }
+                revision = checkpoint.get().modRevision() - 1;
+            }
+        } catch (CallFailedException failure) {
+            assertThat(failure.error()).contains(EtcdError.COMPACTED);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.pharos.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A site with a cluster of one member, and the agents that import into it. */
+final class TestSite implements AutoCloseable {
+    final String name;
+    final LocalCluster cluster;
+    final Client client;
+    private final Path folder;
+    private final List<AgentLifecycle> agents = new ArrayList<>();
+
+    TestSite(Path parent, String name, String... flags) throws InterruptedException {
+        this.name = name;
+        this.folder = parent.resolve(name);
+        this.cluster = LocalCluster.start(folder.resolve("cluster"), flags);
+        this.client = Client.connect(cluster.endpoint());
+    }
+
+    static String instance(String host) {
+        return "{\"host\":\"" + host + "\",\"ports\":{\"http\":80}}";
+    }
+
+    TestAgent newAgent() throws IOException {
+        return TestAgent.in(Files.createTempDirectory(folder, "agent"));
+    }
+
+    TestAgent startAgent(String... flags) throws IOException {
+        TestAgent agent = newAgent();
+        agents.add(agent.start(
+                cluster.endpoint(),
+                Stream.concat(Stream.of("--site=" + name), Stream.of(flags)).toArray(String[]::new)));
+        return agent;
+    }
+
+    void stopAgents() {
+        agents.forEach(AgentLifecycle::close);
+        agents.clear();
+    }
+
+    long put(String key, String value) {
+        return client.kv().put(key, value).revision();
+    }
+
+    void export(String service, String... hosts) {
+        put("discovery/" + service + "/settings", "{\"export\":\"true\"}");
+        Stream.of(hosts).forEach(host -> put("discovery/" + service + "/instances/" + host, instance(host)));
+    }
+
+    /** Returns the values below a prefix, by the rest of their keys. */
+    Map<String, String> read(String prefix) {
+        return read(client, prefix, 0);
+    }
+
+    static Map<String, String> read(Client client, String prefix, long revision) {
+        Map<String, String> values = new TreeMap<>();
+        client.kv()
+                .get(Get.prefix(prefix).atRevision(revision))
+                .keyValues()
+                .forEach(pair -> values.put(
+                        pair.key().toUtf8().substring(prefix.length()),
+                        pair.value().toUtf8()));
+        return values;
+    }
+
+    Optional<SiteLink> link(String site, String prefix) {
+        Map<String, String> keys = read(SiteKeys.LINKS);
+        return SiteLink.read(
+                new SiteKeys(site),
+                prefix,
+                key -> Optional.ofNullable(keys.get(key.substring(SiteKeys.LINKS.length())))
+                        .map(Bytes::fromUtf8));
+    }
+
+    void awaitState(String site, String prefix, SiteLink.State state) {
+        TestAgent.await(() -> assertThat(link(site, prefix).orElseThrow()).returns(state, SiteLink::state));
+    }
+
+    void awaitProblem(String site, String prefix, String text) {
+        TestAgent.await(
+                () -> assertThat(link(site, prefix).orElseThrow().problem()).contains(text));
+    }
+
+    void awaitCopy(TestSite source, String prefix) {
+        TestAgent.await(
+                () -> assertThat(read("sites/" + source.name + "/" + prefix)).isEqualTo(source.read(prefix)));
+    }
+
+    /** Saves the member's files, as a backup of its disk does. */
+    void backUp() throws IOException, InterruptedException {
+        replace(cluster.member(0).dataDir(), folder.resolve("backup"));
+    }
+
+    /** Returns to the saved files. The cluster keeps its id, and counts the same revisions again. */
+    void restore() throws IOException, InterruptedException {
+        replace(folder.resolve("backup"), cluster.member(0).dataDir());
+    }
+
+    private void replace(Path from, Path to) throws IOException, InterruptedException {
+        cluster.member(0).stop();
+        assertThat(TestAgent.run("sh", "-c", "rm -rf \"$1\" && cp -a \"$0\" \"$1\"", from.toString(), to.toString()))
+                .isEmpty();
+        cluster.member(0).start();
+    }
+
+    @Override
+    public void close() {
+        stopAgents();
+        client.close();
+        cluster.close();
+    }
+}
