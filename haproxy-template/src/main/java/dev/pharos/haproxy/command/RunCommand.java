@@ -162,7 +162,12 @@ final class RunCommand implements Callable<Integer> {
             Instant start = Instant.now();
             Supplier<StatusReport> reports = () -> {
                 Instant now = Instant.now();
-                return new StatusReport(now, syncStatus.state(), registry.age(), Duration.between(start, now));
+                return new StatusReport(
+                        now,
+                        syncStatus.state(),
+                        registry.age(),
+                        Duration.between(start, now),
+                        registry.catalog().sitesRefusal());
             };
             PostSyncActions actions = new PostSyncActions(
                     state, reports, hook.isBlank() ? Optional.empty() : Optional.of(HookRunner.of(hook)));

@@ -5,6 +5,7 @@ import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.wire.registry.SiteShare;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -57,7 +58,8 @@ final class InstanceRetention {
 
     private void recordInstances(ServiceSnapshot now, long nanos) {
         for (ServiceInstance instance : now.instances()) {
-            if (instance.isAvailable()) {
+            // The link to another site decides how long its instances stay.
+            if (instance.isAvailable() && instance.site().equals(SiteShare.LOCAL)) {
                 known.put(instance.id(), new KnownInstance(instance, nanos));
             } else if (instance.status() != InstanceStatus.FAILING) {
                 known.remove(instance.id());

@@ -170,7 +170,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
         for (String name : names) {
             InstanceRetention retention = memory(name);
             ServiceSnapshot snapshot =
-                    retention.judge(found.getOrDefault(name, ServiceSnapshot.EMPTY), System.nanoTime());
+                    retention.judge(forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY)), System.nanoTime());
             if (!snapshot.isEmpty()) {
                 services.put(name, snapshot);
             } else if (retention.isBlank()) {
@@ -195,6 +195,14 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
             }
         }
         return registrySnapshot;
+    }
+
+    /** Calls stay in this site if no instance elsewhere has the port that the proxy calls. */
+    private static ServiceSnapshot forTarget(ServiceSnapshot service) {
+        return service.settings()
+                .get("target")
+                .map(port -> service.forFilter(one -> one.ports().containsKey(port)))
+                .orElse(service);
     }
 
     @Override

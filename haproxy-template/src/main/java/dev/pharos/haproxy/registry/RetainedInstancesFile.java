@@ -10,6 +10,7 @@ import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.wire.registry.SiteShare;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ final class RetainedInstancesFile {
             List<ServiceInstance> held = snapshot.preserved().stream()
                     .sorted()
                     .flatMap(id -> snapshot.find(id).stream())
+                    .filter(instance -> instance.site().equals(SiteShare.LOCAL))
                     .toList();
             return held.isEmpty()
                     ? Optional.empty()

@@ -4,6 +4,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.SettingTypes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteShare;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,6 +51,9 @@ final class TemplateModel {
         service.put("id", SafeNames.of(name));
         service.put("revision", snapshot.revision());
         service.put("settings", snapshot.settings().values());
+        service.put(
+                "spills",
+                snapshot.instances().stream().anyMatch(one -> !one.site().equals(SiteShare.LOCAL)));
         service.put("instances", ofInstances(name, snapshot, any -> true));
         return service;
     }
@@ -84,6 +88,7 @@ final class TemplateModel {
                 "address",
                 snapshot.settings().get(TARGET).map(instance::address).orElseGet(instance::address));
         one.put("zone", instance.attributes().zone());
+        one.put("site", instance.site());
         one.put("version", instance.attributes().version());
         one.put("tags", instance.attributes().tags());
         one.put("meta", instance.attributes().metadata());

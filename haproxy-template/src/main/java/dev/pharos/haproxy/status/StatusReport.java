@@ -18,8 +18,10 @@ import java.util.Optional;
  * @param at the time of the report
  * @param registryAge how old the known state of the registry is at most
  * @param runsFor the time since the program was started, which may be shorter
+ * @param sitesRefusal why the registry doesn't send the instances of other sites
  */
-public record StatusReport(Instant at, State state, Duration registryAge, Duration runsFor) {
+public record StatusReport(
+        Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> sitesRefusal) {
 
     /** If the registry is reachable, there is news from it at least every 30 seconds. */
     private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -35,7 +37,10 @@ public record StatusReport(Instant at, State state, Duration registryAge, Durati
     }
 
     private Optional<Problem> currentProblem() {
-        return state.trouble().or(this::silence);
+        return state.trouble()
+                .or(this::silence)
+                .or(() ->
+                        sitesRefusal.map(reason -> new Problem(at, "calls can't fail over to other sites: " + reason)));
     }
 
     /** Returns a problem if there has been no news from the registry for a long time. */

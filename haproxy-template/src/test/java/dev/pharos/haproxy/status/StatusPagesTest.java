@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +42,8 @@ final class StatusPagesTest {
 
     private static HttpService serve() throws IOException {
         SyncStatus status = new SyncStatus();
-        StatusReport report = new StatusReport(Instant.now(), status.state(), Duration.ofMillis(1500), Duration.ZERO);
+        StatusReport report = new StatusReport(
+                Instant.now(), status.state(), Duration.ofMillis(1500), Duration.ZERO, Optional.empty());
         return new StatusPages(() -> report, status.metrics())
                 .serve(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }

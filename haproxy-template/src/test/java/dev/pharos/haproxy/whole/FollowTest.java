@@ -2,7 +2,10 @@ package dev.pharos.haproxy.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;
@@ -13,10 +16,13 @@ import dev.pharos.haproxy.rig.TestWebServer;
 import dev.pharos.haproxy.rig.Traffic;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceOverride;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceSettings;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -25,12 +31,15 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -151,6 +160,50 @@ final class FollowTest {
                 near.close();
                 assertThat(traffic.failures()).isEmpty();
                 assertThat(far.instance().id()).isEqualTo("b");
+            }
+        }
+    }
+
+    @Test
+    void calls_move_to_another_site_and_back_without_a_failure() throws Exception {
+        SiteKeys site = new SiteKeys("far");
+        SiteLink.Confirmation now = new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO);
+        String report = new SiteLink.Report("box", "", Duration.ofMinutes(10), Optional.of(now), "", "").encode();
+        try (Client client = Client.connect(cluster.endpoint());
+                DiscoveryClient far = DiscoveryClient.of(
+                        client, DiscoveryOptions.defaults().withKeys(site.copyOf(DiscoveryKeys.defaults())));
+                Registration remote = far.register(offer(b));
+                Registration local =
+                        discovery.register(offer(a).withAttributes(InstanceAttributes.EMPTY.withZone("near")))) {
+            remote.awaitRegistered(Duration.ofMinutes(1));
+            Stream.of(site.reportKey("discovery/"), site.freshKey("discovery/"), site.usableKey("discovery/"))
+                    .forEach(key -> client.kv().put(key, report));
+            try (Traffic traffic = traffic(Set.of("a"))) {
+                for (Map.Entry<String, Set<String>> step : List.of(
+                        Map.entry("min-instances=2", Set.of("a", "b")),
+                        Map.entry("site-drained=true", Set.of("b")),
+                        Map.entry("site-drained=false", Set.of("a")))) {
+                    String[] setting = step.getKey().split("=", 2);
+                    discovery
+                            .admin()
+                            .updateSettings(
+                                    service,
+                                    old -> new ServiceSettings(Map.of(
+                                            "failover",
+                                            "far",
+                                            "return-time",
+                                            "0s",
+                                            "zone",
+                                            "near",
+                                            setting[0],
+                                            setting[1])));
+                    process.awaitServers(service, step.getValue());
+                }
+
+                assertThat(traffic.failures()).isEmpty();
+                assertThat(local.state()).isEqualTo(remote.state());
+            } finally {
+                client.kv().delete(Delete.prefix(SiteKeys.LINKS));
             }
         }
     }
