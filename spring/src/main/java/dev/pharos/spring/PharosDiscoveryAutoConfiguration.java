@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
+import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.discovery.LookupProperties;
 import dev.pharos.spring.internal.discovery.PharosDiscoveryClient;
 import dev.pharos.spring.internal.discovery.PharosReactiveDiscoveryClient;
@@ -71,12 +72,16 @@ public final class PharosDiscoveryAutoConfiguration {
             Client client,
             LookupProperties lookup,
             RegistrationProperties.Attributes own,
+            PharosProperties connection,
             ObjectProvider<DiscoveryMetrics> metrics)
             throws IOException {
         DiscoveryOptions options =
                 DiscoveryOptions.defaults().withMetrics(metrics.getIfAvailable(() -> DiscoveryMetrics.NONE));
         if (StringUtils.hasText(own.instanceZone())) {
             options = options.withLoadBalancer(options.loadBalancer().preferZone(own.instanceZone()));
+        }
+        if (StringUtils.hasText(connection.site())) {
+            options = options.withSite(connection.site());
         }
         if (StringUtils.hasText(lookup.cacheDir())) {
             options = options.withCacheFolder(Files.createDirectories(Path.of(lookup.cacheDir())));

@@ -9,7 +9,12 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.spring.internal.config.ConfigRefresher;
 import dev.pharos.spring.internal.connection.PharosStartupException;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +75,22 @@ class ConfigImportTest extends ApplicationFixture {
             client.kv().put(key, key.endsWith("greeting") ? key : "greeting: " + key);
             awaitGreeting(application, key);
         }
+    }
+
+    @Test
+    void outside_its_home_the_configuration_is_read_from_the_copy() {
+        client.kv().put("config/orders/greeting", "own");
+        client.kv().put("sites/a/config/orders/greeting", "copied");
+        assertThatThrownBy(() -> start(Beans.class, IMPORT, "pharos.config.home=a", "pharos.site=b"))
+                .hasMessageContaining("No link has copied");
+        var confirmed = Optional.of(new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO));
+        client.kv()
+                .put(
+                        new SiteKeys("a").reportKey("config/"),
+                        new SiteLink.Report("box", "", Duration.ZERO, confirmed, "", "").encode());
+
+        awaitGreeting(start(Beans.class, IMPORT, "pharos.config.home=a", "pharos.site=b"), "copied");
+        awaitGreeting(start(Beans.class, IMPORT, "pharos.config.home=a", "pharos.site=a"), "own");
     }
 
     @Test

@@ -1,10 +1,14 @@
 package dev.pharos.spring.internal.config;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,6 +55,23 @@ public final class ConfigCache implements AutoCloseable {
             Subscription unused = cache.addListener(update -> listener.run());
             return cache;
         });
+    }
+
+    /** Returns whether the contexts are read from another site, and no link has completed a copy of any of them. */
+    boolean lacksCopy(List<ConfigContext> contexts) {
+        if (contexts.stream().allMatch(context -> context.copyPrefix().isEmpty())) {
+            return false;
+        }
+        Map<String, Bytes> values = new HashMap<>();
+        client.kv()
+                .get(Get.prefix(SiteKeys.LINKS))
+                .keyValues()
+                .forEach(pair -> values.put(pair.key().toUtf8(), pair.value()));
+        List<String> copies = SiteLink.readAll(values).stream()
+                .filter(SiteLink::isUsable)
+                .map(link -> new SiteKeys(link.site()).copyPrefix() + link.prefix())
+                .toList();
+        return contexts.stream().noneMatch(context -> copies.stream().anyMatch((context.prefix() + "/")::startsWith));
     }
 
     /** Whether these contexts were loaded before, so that this is a refresh. */

@@ -20,17 +20,18 @@ import org.springframework.core.io.ByteArrayResource;
  * The configuration of one name and profile: the files {@code config/orders-dev.*} and the single keys under
  * {@code config/orders,dev/}.
  *
+ * @param copyPrefix what precedes the keys in this site; empty in their home
  * @param name such as {@code orders}
  * @param profile empty for the configuration of all profiles
  */
-record ConfigContext(ConfigProperties properties, String name, String profile) {
+record ConfigContext(ConfigProperties properties, String copyPrefix, String name, String profile) {
     /** A later one overrides an earlier one, as in Spring Boot. */
     private static final List<String> EXTENSIONS = List.of(".yaml", ".yml", ".properties");
 
     /** The prefix of the keys of all profiles. */
     String prefix() {
         String folder = properties.prefix();
-        return (folder.isEmpty() || folder.endsWith("/") ? folder : folder + "/") + name;
+        return copyPrefix + (folder.isEmpty() || folder.endsWith("/") ? folder : folder + "/") + name;
     }
 
     private String folder() {

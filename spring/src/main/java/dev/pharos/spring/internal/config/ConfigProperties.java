@@ -10,6 +10,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether to import configuration if spring.config.import asks for it.
  * @param prefix Folder of the keys.
+ * @param home Site in which the configuration is written. Other sites read their copy of it. Needs pharos.site.
  * @param name Name of this application's configuration. The value of spring.application.name by default.
  * @param defaultContext Name of the configuration that all applications share.
  * @param profileSeparator Text between the name and the profile in the folder of single keys.
@@ -20,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record ConfigProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("config") String prefix,
+        @Nullable String home,
         @Nullable String name,
         @DefaultValue("application") String defaultContext,
         @DefaultValue(",") String profileSeparator,

@@ -5,6 +5,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.spring.internal.connection.ClientFactory;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.connection.PharosStartupException;
+import dev.pharos.wire.registry.SiteKeys;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -90,11 +91,27 @@ final class PharosConfigImport extends ConfigDataResource {
                     ConfigCache.class,
                     registry -> new ConfigCache(clientFactory(registry).create(connection, ClientMetrics.NONE)));
             List<String> names = names(location, properties, binder);
+            String copyPrefix = copyPrefix(properties.home(), connection.site());
             List<ConfigContext> contexts = Stream.concat(Stream.of(""), profiles.getAccepted().stream())
-                    .flatMap(profile -> names.stream().map(name -> new ConfigContext(properties, name, profile)))
+                    .flatMap(profile ->
+                            names.stream().map(name -> new ConfigContext(properties, copyPrefix, name, profile)))
                     .distinct()
                     .toList();
             return List.of(new PharosConfigImport(contexts, location.isOptional()));
+        }
+
+        private static String copyPrefix(@Nullable String home, @Nullable String site) {
+            if (!StringUtils.hasText(home) || home.equals(site)) {
+                return "";
+            }
+            if (!StringUtils.hasText(site) || !SiteKeys.isName(home)) {
+                throw new PharosStartupException(
+                        "pharos.config.home is " + home + ", and pharos.site is "
+                                + (site == null ? "not set." : site + "."),
+                        "Set both to names of sites, such as eu-1. pharos.site is where this application runs.",
+                        null);
+            }
+            return new SiteKeys(home).copyPrefix();
         }
 
         private static ClientFactory clientFactory(BootstrapContext bootstrap) {
@@ -153,6 +170,12 @@ final class PharosConfigImport extends ConfigDataResource {
 
         private void sync(ConfigCache cache, PharosConfigImport resource) {
             try {
+                if (!resource.optional && !cache.wasLoaded(resource.contexts) && cache.lacksCopy(resource.contexts)) {
+                    throw new PharosStartupException(
+                            "No link has copied the configuration " + resource + " yet.",
+                            "Check pharos.config.home, the agents' --import-prefix, and \"pharos sites list\".",
+                            null);
+                }
                 cache.sync(resource.contexts);
             } catch (CallFailedException failure) {
                 String cause = failure.endpointFailures().isEmpty() ? failure.getMessage() : failure.endpointFailures();

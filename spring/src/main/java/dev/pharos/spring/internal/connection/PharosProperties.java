@@ -17,6 +17,7 @@ import org.springframework.util.StringUtils;
  * @param enabled Whether to use Pharos at all.
  * @param endpoints Client URLs of the members, or of an agent.
  * @param namespace Prefix that is added to all keys, to separate environments that share a cluster.
+ * @param site Name of the site that the application runs in, if there are several.
  * @param callTimeout Timeout of one call, including failover to other members.
  * @param sessionTtl How long a dead application keeps its locks and leaderships. Whole seconds.
  */
@@ -25,6 +26,7 @@ public record PharosProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("http://localhost:2379") List<String> endpoints,
         @Nullable String namespace,
+        @Nullable String site,
         @DefaultValue("5s") Duration callTimeout,
         @DefaultValue("10s") Duration sessionTtl,
         @DefaultValue Tls tls,
