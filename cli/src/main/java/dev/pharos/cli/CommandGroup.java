@@ -15,6 +15,7 @@ import dev.pharos.cli.services.ResetInstanceCommand;
 import dev.pharos.cli.services.ServiceSettingsCommand;
 import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.cli.services.ShowServiceCommand;
+import dev.pharos.cli.services.SitesCommand;
 import dev.pharos.cli.services.WatchServicesCommand;
 import dev.pharos.cli.services.register.RegisterServiceCommand;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
     static Optional<CommandGroup> named(String name) {
         return switch (name) {
             case "services" -> Optional.of(services());
+            case "sites" -> Optional.of(sites());
             case "cluster" -> Optional.of(cluster());
             default -> Optional.empty();
         };
@@ -57,6 +59,15 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
                         new ResetInstanceCommand(),
                         new ServiceSettingsCommand(),
                         new GrantServiceCommand()));
+    }
+
+    static CommandGroup sites() {
+        return new CommandGroup(
+                "sites",
+                "Shows the links from other sites, and drains this one. Each command acts on the site of --endpoints.\n"
+                        + "Links run in agents: pharos agent --site b --import a=URLS. See docs/operate/sites.md.",
+                ServicesContext.FLAGS,
+                SitesCommand.all());
     }
 
     static CommandGroup cluster() {

@@ -32,6 +32,7 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("demo", "Shows how services survive the loss of members"),
             new Choice("cluster", "Runs a cluster on this machine"),
             new Choice("services", "Shows and manages services"),
+            new Choice("sites", "Shows the links from other sites, and drains this one"),
             new Choice("version", "Prints the version"),
             new Choice("completion", "Prints the completion for a shell"),
             new Choice("help", "Explains the commands"));
@@ -110,6 +111,7 @@ public final class PharosProgram extends CommandLineProgram {
         Stream.of("server", "agent", "demo", "version")
                 .forEach(name -> nodes.add(new CompletionNode(List.of("pharos", name), List.of(), List.of())));
         nodes.addAll(CommandGroup.services().completion());
+        nodes.addAll(CommandGroup.sites().completion());
         nodes.addAll(CommandGroup.cluster().completion());
         List<Choice> help = List.of(new Choice("--help", CommandGroup.HELP.description()));
         return printPage(new ShellCompletion("pharos", nodes, help).script(arguments.get(0)));

@@ -11,13 +11,18 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -224,6 +229,58 @@ final class ServicesCommandsTest {
 
         assertThat(result.status()).isEqualTo(1);
         assertThat(result.err()).contains("--endpoints");
+    }
+
+    private static ProgramResult sites(String... words) throws InterruptedException {
+        return pharos(
+                Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint()),
+                Stream.concat(Stream.of("sites"), Stream.of(words)).toArray(String[]::new));
+    }
+
+    @Test
+    void a_site_is_drained_and_a_copy_is_removed() throws InterruptedException {
+        SiteKeys site = new SiteKeys("far");
+        SiteLink.Confirmation now = new SiteLink.Confirmation(Instant.now(), 7, Duration.ZERO);
+        String report = new SiteLink.Report("box", "", Duration.ofMinutes(10), Optional.of(now), "", "").encode();
+        client.kv().put("sites/far/config/kept/x", "");
+        client.kv().put("sites/far/config/x", "");
+        client.kv().put("sites/far/discovery/orders/instances/x", "{host:'10.1.0.1',ports:{http:80}}");
+        Stream.of(site.reportKey("discovery/"), site.freshKey("discovery/"), site.usableKey("discovery/"))
+                .forEach(key -> client.kv().put(key, report));
+        assertThat(run("settings", "orders", "failover=Far").err()).contains("failover must be up to 8 names of sites");
+        runSuccessfully("settings", "orders", "failover=far");
+        runSuccessfully("settings", "payments", "export=true");
+
+        client.kv().delete(site.freshKey("discovery/"));
+        assertThat(sites("drain").err()).contains("only 0% of the calls of orders", "nothing was drained");
+        assertThat(runSuccessfully("settings", "orders")).isEqualTo("failover=far\n");
+        client.kv().put(site.freshKey("discovery/"), "");
+
+        ProgramResult drain = sites("drain", "--wait=0s", "--force");
+
+        assertThat(drain.out()).isEqualTo("Drained: orders, payments\n");
+        assertThat(drain.err()).contains("payments has no setting failover").doesNotContain("orders");
+        assertThat(sites("list").out()).isEqualTo("""
+                SITE  PREFIX      STATE    CONFIRMED   LAG  AGENT
+                far   discovery/  current  within 10s  0ms  box
+
+                SERVICE  SITE        CALLS  AVAILABLE  NOTE
+                orders   (this one)  0%     2          drained
+                orders   far         100%   1          -
+                """);
+        assertThat(run("list", "orders", "--site=far").out()).contains("10.1.0.1:80");
+        assertThat(sites("undrain").out()).isEqualTo("Undrained: orders, payments\n");
+        assertThat(runSuccessfully("settings", "orders")).isEqualTo("failover=far\n");
+        client.kv().put(site.reportKey("config/kept/"), report);
+        client.kv().put(site.reportKey("config/"), report);
+        assertThat(sites("remove", "far", "--prefix=config/", "--yes").status()).isZero();
+        assertThat(client.kv().get(Get.prefix("sites/far/config/")).keyValues())
+                .extracting(pair -> pair.key().toUtf8())
+                .containsExactly("sites/far/config/kept/x");
+        assertThat(sites("list").out()).doesNotContain("config/ ");
+        assertThat(sites("remove", "far").err()).contains("--yes");
+        assertThat(sites("remove", "far", "--yes").status()).isZero();
+        assertThat(client.kv().get(Get.prefix("sites")).count()).isZero();
     }
 
     @Test

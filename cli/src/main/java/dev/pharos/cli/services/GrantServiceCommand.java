@@ -26,6 +26,7 @@ import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGetRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
@@ -52,6 +53,7 @@ public final class GrantServiceCommand implements Command {
                 "SERVICE [--calls OTHER...]",
                 SUMMARY,
                 Flag.strings("calls", "", "services that it calls"),
+                Flag.strings("sites", "", "other sites in which it may call them"),
                 Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
                 Flag.strings(
                         "reads", "", "prefixes that it may read, such as config/orders/; an agent reads discovery/"),
@@ -113,7 +115,14 @@ public final class GrantServiceCommand implements Command {
         grants.put(keys.servicePrefix(name), Permission.Type.READ);
         grants.put(keys.consumerAckPrefix(name), Permission.Type.READ);
         calls.forEach(other -> grants.put(keys.servicePrefix(other), Permission.Type.READ));
+        for (String site : values(command, "sites")) {
+            DiscoveryKeys copy = new SiteKeys(site).copyOf(keys);
+            calls.forEach(other -> grants.put(copy.servicePrefix(other), Permission.Type.READ));
+        }
         values(command, "reads").forEach(prefix -> grants.put(prefix, Permission.Type.READ));
+        if (grants.keySet().stream().anyMatch(prefix -> prefix.startsWith(SiteKeys.COPIES))) {
+            grants.put(SiteKeys.LINKS, Permission.Type.READ);
+        }
         grants.put(keys.typePrefix(name, DiscoveryKeys.KeyType.INSTANCE), Permission.Type.READWRITE);
         calls.forEach(other -> grants.put(keys.consumerAckPrefix(other), Permission.Type.READWRITE));
         values(command, "keys").forEach(prefix -> grants.put(prefix, Permission.Type.READWRITE));

@@ -16,13 +16,13 @@ import java.util.List;
 public final class ListServicesCommand implements Command {
     @Override
     public CommandSyntax syntax() {
-        return new CommandSyntax("list", "[SERVICE]", "Lists services, or the instances of one");
+        return new CommandSyntax("list", "[SERVICE]", "Lists services, or the instances of one", ServicesContext.SITE);
     }
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
         List<String> positional = ServicesContext.positional(command, 0, 1);
-        try (ServicesContext context = ServicesContext.open(command)) {
+        try (ServicesContext context = ServicesContext.openSite(command)) {
             if (positional.isEmpty()) {
                 Collection<ServiceRecord> all = context.registry().services().values();
                 context.print(() -> ServiceFormatter.list(all), () -> RegistryJson.list(all, RegistryJson::of));

@@ -7,6 +7,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.output.RegistryJson;
 import dev.pharos.cli.services.output.ServiceFormatter;
 import dev.pharos.cli.services.registry.ServiceRecord;
+import dev.pharos.wire.registry.FailoverPolicy;
 import dev.pharos.wire.registry.ServiceSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,11 @@ public final class ServiceSettingsCommand implements Command {
         String service = positional.get(0);
         Map<String, String> changes = NameValueArguments.parse(positional.subList(1, positional.size()), "a setting");
         requireValidGuard(changes);
+        changes.forEach((name, value) -> FailoverPolicy.findFlaw(name, value)
+                .filter(flaw -> !value.isEmpty())
+                .ifPresent(flaw -> {
+                    throw new IllegalArgumentException(flaw);
+                }));
         try (ServicesContext context = ServicesContext.open(command)) {
             if (!changes.isEmpty()) {
                 context.admin().updateSettings(service, before -> merge(before, changes));
@@ -44,7 +50,7 @@ public final class ServiceSettingsCommand implements Command {
     }
 
     /** An empty value removes a setting. */
-    private static ServiceSettings merge(ServiceSettings before, Map<String, String> changes) {
+    static ServiceSettings merge(ServiceSettings before, Map<String, String> changes) {
         Map<String, String> values = new LinkedHashMap<>(before.values());
         values.putAll(changes);
         values.values().removeIf(String::isEmpty);

@@ -14,9 +14,13 @@ import dev.pharos.cli.services.registry.ServiceRecord;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +43,8 @@ public final class ServicesContext implements AutoCloseable {
                                     : Flag.string(flag.name(), "", flag.description())))
             .toList();
 
+    static final Flag SITE = Flag.string("site", "", "read the copy of this other site");
+
     private static final int MAX_LISTED_IDS = 10;
 
     private final RunningCommand command;
@@ -48,10 +54,10 @@ public final class ServicesContext implements AutoCloseable {
 
     private final Duration timeout;
 
-    private ServicesContext(RunningCommand command) {
+    private ServicesContext(RunningCommand command, DiscoveryKeys keys) {
         this.command = command;
         this.isJson = CommonFlags.isJsonOutput(command.arguments());
-        this.keys = new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder")));
+        this.keys = keys;
         ConnectionFlags flags = connectionFlags(command);
         this.timeout = flags.duration("command-timeout").orElseThrow();
         this.client = flags.builder().build();
@@ -63,7 +69,33 @@ public final class ServicesContext implements AutoCloseable {
      * @throws IllegalArgumentException if a flag is invalid
      */
     public static ServicesContext open(RunningCommand command) {
-        return new ServicesContext(command);
+        return new ServicesContext(command, keysOf(command));
+    }
+
+    private static DiscoveryKeys keysOf(RunningCommand command) {
+        return new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder")));
+    }
+
+    /** Opens the copy of the site that {@link #SITE} names, and says how current it is. */
+    static ServicesContext openSite(RunningCommand command) {
+        Optional<SiteKeys> site = optionalString(command, SITE.name()).map(SiteKeys::new);
+        if (site.isEmpty()) {
+            return open(command);
+        }
+        ServicesContext context = new ServicesContext(command, site.get().copyOf(keysOf(command)));
+        try {
+            SiteLink link = SiteLink.read(
+                            site.get(),
+                            keysOf(command).rootPrefix(),
+                            key -> context.client.kv().get(key).map(KeyValue::value))
+                    .orElseThrow(() -> new IllegalStateException(
+                            "this cluster has no link from a site " + site.get().site() + "; see: pharos sites list"));
+            context.warn("the copy of the site " + link.site() + " is " + link.describe(Instant.now()));
+            return context;
+        } catch (RuntimeException failure) {
+            context.close();
+            throw failure;
+        }
     }
 
     private static ConnectionFlags connectionFlags(RunningCommand command) {

@@ -18,13 +18,14 @@ import java.util.List;
 public final class ShowServiceCommand implements Command {
     @Override
     public CommandSyntax syntax() {
-        return new CommandSyntax("show", "SERVICE [ID]", "Shows the details of a service or of one instance");
+        return new CommandSyntax(
+                "show", "SERVICE [ID]", "Shows the details of a service or of one instance", ServicesContext.SITE);
     }
 
     @Override
     public void run(RunningCommand command) throws InterruptedException {
         List<String> positional = ServicesContext.positional(command, 1, 2);
-        try (ServicesContext context = ServicesContext.open(command)) {
+        try (ServicesContext context = ServicesContext.openSite(command)) {
             RegistryReader registry = context.registry();
             if (positional.size() == 2) {
                 InstanceRecord instance = context.instance(positional.get(0), positional.get(1));
