@@ -191,6 +191,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pharos</groupId>
+        <artifactId>pharos-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
         <artifactId>pharos-haproxy-template</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
+      <artifactId>pharos-agent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
       <artifactId>pharos-server</artifactId>
     </dependency>
     <dependency>

@@ -51,6 +51,20 @@ final class DemoTest {
     }
 
     @Test
+    void calls_move_to_another_site_and_return() throws IOException, InterruptedException {
+        Process demo = demo("--sites");
+
+        List<String> output = linesOf(demo);
+
+        assertThat(output)
+                .anyMatch(line -> line.contains("[b") && line.contains("a]"))
+                .anyMatch(line -> line.contains(" 0 to b [a"));
+        assertThat(output.get(output.size() - 2)).endsWith("b]   0 to a");
+        assertThat(output.get(output.size() - 1)).matches("[1-9]\\d* calls, 0 failed");
+        assertThat(demo.waitFor()).isZero();
+    }
+
+    @Test
     void all_child_processes_end_when_the_demo_is_killed() throws Exception {
         Process demo = demo("--plain");
         List<ProcessHandle> children = List.of();
@@ -71,7 +85,7 @@ final class DemoTest {
     @Test
     void invalid_arguments_print_the_usage() throws IOException, InterruptedException {
         Process demo = demo("--rounds", "some");
-        assertThat(linesOf(demo)).containsExactly("usage: pharos demo [--haproxy] [--rounds N] [--plain]");
+        assertThat(linesOf(demo)).containsExactly("usage: pharos demo [--haproxy | --sites] [--rounds N] [--plain]");
         assertThat(demo.waitFor()).isEqualTo(2);
     }
 

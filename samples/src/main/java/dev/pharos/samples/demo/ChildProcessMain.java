@@ -1,5 +1,6 @@
 package dev.pharos.samples.demo;
 
+import dev.pharos.agent.AgentMain;
 import dev.pharos.haproxy.HaproxyTemplateMain;
 import dev.pharos.samples.shop.ShopServer;
 import dev.pharos.samples.shop.StockServer;
@@ -20,6 +21,7 @@ final class ChildProcessMain {
     /** The programs that the demo runs as child processes. */
     enum Part {
         MEMBER(ServerMain::main),
+        AGENT(AgentMain::main),
         SHOP(ShopServer::main),
         STOCK(StockServer::main),
         HAPROXY(HaproxyTemplateMain::main);

@@ -21,7 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The registry: a cluster of three Pharos members, each in its own process. Thread-safe. */
+/** The registry: a cluster of Pharos members, each in its own process. Thread-safe. */
 final class ClusterProcesses implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -39,14 +39,15 @@ final class ClusterProcesses implements AutoCloseable {
     }
 
     private final Path folder;
-    private final List<Member> members =
-            Stream.of("m1", "m2", "m3").map(Member::create).toList();
+    private final List<Member> members;
     private final Map<String, JavaProcess> running = new ConcurrentHashMap<>();
-    private final Client client = Client.connect(endpoints());
+    private final Client client;
 
     /** Starts the members without waiting for them. */
-    ClusterProcesses(Path folder) {
+    ClusterProcesses(Path folder, String... names) {
         this.folder = folder;
+        this.members = Stream.of(names).map(Member::create).toList();
+        this.client = Client.connect(endpoints());
         members.forEach(this::start);
     }
 

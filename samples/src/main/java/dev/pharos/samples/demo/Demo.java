@@ -32,7 +32,7 @@ public final class Demo {
         onCtrlC(Thread.currentThread(), cleanedUp);
         boolean isSuccessful = false;
         try {
-            isSuccessful = run(options) == 0;
+            isSuccessful = (options.hasSites() ? new SitesScenario().play(options.rounds()) : run(options)) == 0;
         } catch (DemoFailedException failure) {
             System.err.println("pharos demo: " + failure.getMessage());
         } finally {
@@ -67,12 +67,12 @@ public final class Demo {
     private static long run(DemoOptions options) {
         EventLog log = new EventLog(options.isLive() ? line -> {} : System.out::println);
         try (TemporaryFolder folder = TemporaryFolder.create("pharos-demo");
-                ClusterProcesses cluster = new ClusterProcesses(folder.path());
+                ClusterProcesses cluster = new ClusterProcesses(folder.path(), "m1", "m2", "m3");
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoints());
                 ServiceProcesses shop =
-                        new ServiceProcesses(discovery.service("shop"), Part.SHOP, cluster, folder.path());
+                        new ServiceProcesses(discovery.service("shop"), "shop-", Part.SHOP, cluster, folder.path());
                 ServiceProcesses stock =
-                        new ServiceProcesses(discovery.service("stock"), Part.STOCK, cluster, folder.path());
+                        new ServiceProcesses(discovery.service("stock"), "stock-", Part.STOCK, cluster, folder.path());
                 Frontend frontend = createFrontend(options, cluster, discovery, folder.path());
                 TerminalScreen screen = new TerminalScreen()) {
             DemoComponents components = new DemoComponents(cluster, shop, stock, frontend, log);

@@ -1,8 +1,11 @@
 package dev.pharos.samples.demo;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * Command-line options of the demo.
@@ -10,17 +13,19 @@ import java.util.List;
  * @param rounds the number of rounds after which the demo ends
  * @param isLive whether a page is shown; otherwise events are printed
  * @param hasHaproxy whether the client uses HAProxy
+ * @param hasSites whether it shows two sites instead
  */
-record DemoOptions(int rounds, boolean isLive, boolean hasHaproxy) {
+record DemoOptions(int rounds, boolean isLive, boolean hasHaproxy, boolean hasSites) {
     private static final Duration LIVE_PAUSE = Duration.ofSeconds(3);
     private static final Duration PLAIN_PAUSE = Duration.ofSeconds(1);
 
-    static final String USAGE = "usage: pharos demo [--haproxy] [--rounds N] [--plain]";
+    static final String USAGE = "usage: pharos demo [--haproxy | --sites] [--rounds N] [--plain]";
 
     static final String HELP = """
             Shows two services that stay available while members of the registry and instances are killed.
 
               --haproxy    put HAProxy between the client and the services, and show its traffic
+              --sites      instead, show calls move to a second site and return; one round by default
               --rounds N   stop after N rounds; the exit status is 1 if a call has failed
               --plain      print events instead of a page that is redrawn; the default without a terminal""";
 
@@ -30,21 +35,28 @@ record DemoOptions(int rounds, boolean isLive, boolean hasHaproxy) {
      * @throws IllegalArgumentException if an argument is invalid
      */
     static DemoOptions parse(String... arguments) {
-        DemoOptions options = new DemoOptions(Integer.MAX_VALUE, true, false);
+        OptionalInt rounds = OptionalInt.empty();
+        Set<String> switches = new HashSet<>();
         Iterator<String> remaining = List.of(arguments).iterator();
         while (remaining.hasNext()) {
             String argument = remaining.next();
-            if (argument.equals("--plain")) {
-                options = new DemoOptions(options.rounds, false, options.hasHaproxy);
-            } else if (argument.equals("--haproxy")) {
-                options = new DemoOptions(options.rounds, options.isLive, true);
-            } else if (argument.equals("--rounds") && remaining.hasNext()) {
-                options = new DemoOptions(Integer.parseInt(remaining.next()), options.isLive, options.hasHaproxy);
+            if (argument.equals("--rounds") && remaining.hasNext()) {
+                rounds = OptionalInt.of(Integer.parseInt(remaining.next()));
+            } else if (Set.of("--plain", "--haproxy", "--sites").contains(argument)) {
+                switches.add(argument);
             } else {
                 throw new IllegalArgumentException(argument);
             }
         }
-        return options;
+        boolean hasSites = switches.contains("--sites");
+        if (hasSites && switches.contains("--haproxy")) {
+            throw new IllegalArgumentException("--haproxy");
+        }
+        return new DemoOptions(
+                rounds.orElse(hasSites ? 1 : Integer.MAX_VALUE),
+                !switches.contains("--plain"),
+                switches.contains("--haproxy"),
+                hasSites);
     }
 
     /** The pause after each event. */

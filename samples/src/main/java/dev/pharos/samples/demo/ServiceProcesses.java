@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /** The instances of one service, each in its own process. One thread starts and ends them; other threads may read. */
 final class ServiceProcesses implements AutoCloseable {
     private final ServiceView view;
+    private final String idPrefix;
     private final Part part;
     private final ClusterProcesses cluster;
     private final Path folder;
@@ -27,8 +28,9 @@ final class ServiceProcesses implements AutoCloseable {
      *
      * @param part a program whose arguments are its id and the endpoints of the registry
      */
-    ServiceProcesses(ServiceView view, Part part, ClusterProcesses cluster, Path folder) {
+    ServiceProcesses(ServiceView view, String idPrefix, Part part, ClusterProcesses cluster, Path folder) {
         this.view = view;
+        this.idPrefix = idPrefix;
         this.part = part;
         this.cluster = cluster;
         this.folder = folder;
@@ -39,7 +41,7 @@ final class ServiceProcesses implements AutoCloseable {
     }
 
     private String id(int number) {
-        return view.name() + "-" + number;
+        return idPrefix + number;
     }
 
     /** Starts this many more instances without waiting. */

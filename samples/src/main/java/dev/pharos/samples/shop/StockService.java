@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /** The gRPC method of {@code stock}. An application would generate this from a {@code .proto} file. */
-final class StockService {
+public final class StockService {
     private static final String NAME = "samples.Stock";
 
     private static final MethodDescriptor<StringValue, StringValue> FIND =
@@ -30,7 +30,7 @@ final class StockService {
     /**
      * Retries are safe, because the method is idempotent: if an instance dies during a call, gRPC calls another one.
      */
-    static final Map<String, ?> RETRY_CONFIG = new Gson().fromJson("""
+    public static final Map<String, ?> RETRY_CONFIG = new Gson().fromJson("""
             {"methodConfig": [{
               "name": [{"service": "samples.Stock"}],
               "retryPolicy": {
@@ -46,7 +46,11 @@ final class StockService {
     private StockService() {}
 
     static String find(Channel stock, String article) {
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
+        return find(stock, article, CallOptions.DEFAULT);
+    }
+
+    public static String find(Channel stock, String article, CallOptions others) {
+        CallOptions options = others.withDeadlineAfter(30, TimeUnit.SECONDS);
         return ClientCalls.blockingUnaryCall(stock, FIND, options, StringValue.of(article))
                 .getValue();
     }
