@@ -2,6 +2,7 @@ package dev.pharos.server.cluster.peer.connection;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *      +------- rejected, no response -------------------> waiting ---> connecting
  * </pre>
  *
- * <p>After an open stream is lost, the first attempt doesn't wait. If it fails too, the member's process has probably
- * ended, and Raft is told so.
+ * <p>After an open stream is lost, the first attempt doesn't wait. If an attempt then gets no response, the member's
+ * process has probably ended, and Raft is told so, once. A member that stops may still answer the first attempts.
  */
 // The handler reports the result of a connection attempt.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -29,8 +30,8 @@ final class PeerStreamReader {
     private @Nullable Channel channel;
     private boolean closed;
 
-    /** Whether the current attempt to connect follows the loss of the stream at once. */
-    private boolean isProbing;
+    /** Whether the stream has been open since the member was last reported as gone. */
+    private boolean wasOpen;
 
     private long probedAt = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
@@ -101,14 +102,15 @@ final class PeerStreamReader {
     }
 
     void opened() {
-        isProbing = false;
+        wasOpen = true;
 
         status.markActive();
         context.listener().streamOpened(member, type);
     }
 
     void connectFailed(PeerUrl url, String reason) {
-        if (isProbing && !closed) {
+        if (wasOpen && !closed) {
+            wasOpen = false;
             context.inbox().gone(member);
         }
         addresses.markFailed(url);
@@ -135,24 +137,20 @@ final class PeerStreamReader {
         context.listener().streamLost(member, type, reason);
         // A stream that is closed as soon as it is open must not cause a busy loop.
         long now = System.nanoTime();
-        isProbing = now - probedAt > context.options().redialPause().toNanos();
+        boolean isProbing = now - probedAt > context.options().redialPause().toNanos();
         probedAt = now;
-        reconnect();
+        reconnect(isProbing ? Duration.ZERO : context.options().redialPause());
     }
 
     private void reportFailed(String reason) {
         status.markFailed("cannot open the " + type.pathName() + " stream: " + reason);
-        isProbing = false;
-        reconnect();
+        reconnect(context.options().redialPause());
     }
 
-    private void reconnect() {
+    private void reconnect(Duration pause) {
         channel = null;
         if (!closed && !loop.isShuttingDown()) {
-            loop.schedule(
-                    this::connect,
-                    isProbing ? 0 : context.options().redialPause().toNanos(),
-                    TimeUnit.NANOSECONDS);
+            loop.schedule(this::connect, pause.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 }
