@@ -112,9 +112,10 @@ class ConsolePagesTest {
         JsonObject page = client.page("sites?folder=spread");
 
         assertThat(page.get("links").toString()).contains("\"state\":\"stale\"", "no agent has reported");
-        assertThat(page.get("services"))
+        client.put(site.freshKey("spread/"), "");
+        assertThat(client.page("sites?folder=spread").get("services"))
                 .isEqualTo(json("[{name:orders,isExported:false,sites:[{site:'',share:0.25,available:1,drained:false},"
-                        + "{site:far,share:0.75,available:1,drained:false,link:stale}]}]"));
+                        + "{site:far,share:0.75,available:1,drained:false,link:current}]}]"));
     }
 
     @Test
