@@ -1,6 +1,5 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.client.internal.watch.StreamWatch;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
@@ -36,8 +35,8 @@ final class BufferedWatch implements Consumer<WatchNotification> {
         this.epoch = epoch;
     }
 
-    void open(ResumingWatchStream stream, WatchCreateRequest request) {
-        StreamWatch streamWatch = stream.open(request, this);
+    void open(WatchCreateRequest request) {
+        StreamWatch streamWatch = session.stream().open(request, this);
         watch = streamWatch;
         if (isClosed) {
             streamWatch.cancel();
@@ -102,11 +101,8 @@ final class BufferedWatch implements Consumer<WatchNotification> {
         if (wasCreated && header.getRevision() + 1 < notification.watch().nextRevision()) {
             execute(session::checkRevision);
         }
-        if (wasCreated) {
-            execute(session::onResumed);
-        } else {
-            execute(session::onCreated);
-        }
+        int generation = session.stream().generation();
+        execute(() -> session.onCreated(generation));
         epoch = current;
         wasCreated = true;
     }

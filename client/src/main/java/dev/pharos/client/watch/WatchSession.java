@@ -1,5 +1,6 @@
 package dev.pharos.client.watch;
 
+import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -50,6 +51,9 @@ final class WatchSession {
 
     /** All events up to this revision have been delivered; -1 before the start. */
     private long deliveredRevision = -1;
+
+    /** Of the stream on which the watch was last created. */
+    private int streamGeneration;
 
     /** The open watch, or the last one. */
     private volatile BufferedWatch watch = new BufferedWatch(this, ClusterEpoch.UNKNOWN);
@@ -153,7 +157,7 @@ final class WatchSession {
         BufferedWatch next = new BufferedWatch(this, epoch);
         watch = next;
         if (!isEnded) {
-            next.open(client.stream(), client.createRequest(options, deliveredRevision + 1));
+            next.open(client.createRequest(options, deliveredRevision + 1));
         }
     }
 
@@ -176,16 +180,21 @@ final class WatchSession {
         onNotification(progress);
     }
 
-    void onCreated() {
-        created.complete(true);
+    ResumingWatchStream stream() {
+        return client.stream();
+    }
+
+    /** A watch that was closed and opened again may be on another stream, too. */
+    void onCreated(int generation) {
+        boolean isResumed = !created.complete(true) && generation != streamGeneration;
+        streamGeneration = generation;
+        if (isResumed) {
+            listener.onResumed();
+        }
     }
 
     void whenCreated(Runnable action) {
         created.thenRun(action);
-    }
-
-    void onResumed() {
-        listener.onResumed();
     }
 
     OptionalLong confirmedAt() {

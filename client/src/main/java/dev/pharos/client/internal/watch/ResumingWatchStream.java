@@ -260,6 +260,11 @@ public final class ResumingWatchStream implements AutoCloseable {
                 || RetryPolicy.STREAM.retries(failure.status());
     }
 
+    /** Returns a number that differs for each stream. Only for the consumers of notifications, on the event loop. */
+    public int generation() {
+        return generation;
+    }
+
     /** Closes the stream; all watches are requested again on the next one. */
     private void reset() {
         RequestStream<WatchRequest> previous = stream;
