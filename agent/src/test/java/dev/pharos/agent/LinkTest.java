@@ -188,6 +188,22 @@ final class LinkTest {
     }
 
     @Test
+    void a_restored_source_is_noticed_if_it_has_only_deleted_another_key() throws Exception {
+        Stream.of("x", "y", "z").forEach(key -> a.put(CONFIG + key, ""));
+        a.backUp();
+        a.client.kv().delete("config/x");
+        link();
+        b.awaitCopy(a, CONFIG);
+        b.stopAgents();
+        a.restore();
+        a.client.kv().delete("config/y");
+
+        link();
+
+        b.awaitCopy(a, CONFIG);
+    }
+
+    @Test
     void many_services_may_be_exported_at_once() throws IOException {
         IntStream.range(0, 20).forEach(i -> a.put("discovery/s" + i + "/instances/one", instance("h")));
         link();

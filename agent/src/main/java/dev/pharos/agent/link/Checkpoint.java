@@ -9,7 +9,8 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The state of the source that a copy equals. Besides the revision, it has enough to recognize that history again: a
@@ -18,11 +19,11 @@ import java.util.zip.CRC32;
  * @param cluster the source's id
  * @param urls at which it was reached
  * @param revision 0 while the copy equals no revision
- * @param keys how many the source's prefix had, copied or not
+ * @param keysHash of all keys that the source's prefix had, copied or not
  * @param putRevision the last revision that put any of them
  * @param putHash of the pairs that it put
  */
-record Checkpoint(long cluster, List<String> urls, long revision, long keys, long putRevision, long putHash) {
+record Checkpoint(long cluster, List<String> urls, long revision, long keysHash, long putRevision, long putHash) {
     private static final Gson GSON = new Gson();
 
     /** Whether a source has the history of a checkpoint. */
@@ -55,15 +56,21 @@ record Checkpoint(long cluster, List<String> urls, long revision, long keys, lon
     }
 
     Checkpoint at(long otherRevision) {
-        return new Checkpoint(cluster, urls, otherRevision, keys, putRevision, putHash);
+        return new Checkpoint(cluster, urls, otherRevision, keysHash, putRevision, putHash);
     }
 
     Checkpoint withUrls(List<String> others) {
-        return new Checkpoint(cluster, others, revision, keys, putRevision, putHash);
+        return new Checkpoint(cluster, others, revision, keysHash, putRevision, putHash);
     }
 
-    Checkpoint plusKeys(int count) {
-        return new Checkpoint(cluster, urls, revision, keys + count, putRevision, putHash);
+    /** Notes that a key was created, or that it was deleted. */
+    Checkpoint toggleKey(Bytes key) {
+        return new Checkpoint(cluster, urls, revision, keysHash ^ hash(key), putRevision, putHash);
+    }
+
+    /** Not a CRC: those of similar keys cancel each other out. */
+    private static long hash(Bytes bytes) {
+        return UUID.nameUUIDFromBytes(bytes.toByteArray()).getLeastSignificantBits();
     }
 
     /** Notes a pair of the source. The order of the calls doesn't matter. */
@@ -71,21 +78,27 @@ record Checkpoint(long cluster, List<String> urls, long revision, long keys, lon
         if (pair.modRevision() < putRevision) {
             return this;
         }
-        CRC32 hash = new CRC32();
-        hash.update(pair.key().concat(pair.value()).toByteArray());
         long others = pair.modRevision() == putRevision ? putHash : 0;
-        return new Checkpoint(cluster, urls, revision, keys, pair.modRevision(), others + hash.getValue());
+        return new Checkpoint(
+                cluster,
+                urls,
+                revision,
+                keysHash,
+                pair.modRevision(),
+                others + hash(pair.key().concat(pair.value())));
     }
 
-    /** Returns whether the source still has this history, as far as its last put and its number of keys show. */
+    /** Returns whether the source still has this history, as far as its last put and its keys show. */
     History findIn(Kv source, String prefix) {
         if (revision == 0) {
             return History.UNKNOWN;
         }
         Get all = Get.prefix(prefix);
         try {
-            if (source.get(all.atRevision(revision).countOnly()).count() != keys) {
-                return History.OTHER;
+            try (Stream<KeyValue> keys = source.scan(all.atRevision(revision).keysOnly())) {
+                if (keys.mapToLong(pair -> hash(pair.key())).reduce(0, (sum, one) -> sum ^ one) != keysHash) {
+                    return History.OTHER;
+                }
             }
             Get later = all.atRevision(revision)
                     .modifiedBetween(putRevision + 1, 0)

@@ -108,7 +108,8 @@ final class LinkSession {
         Map<Bytes, Bytes> wanted = read(
                 options.prefix(),
                 now.getRevision(),
-                pair -> state.updateAndGet(before -> before.plusKeys(1).withPut(pair)));
+                pair -> state.updateAndGet(
+                        before -> before.toggleKey(pair.key()).withPut(pair)));
         if (wanted.isEmpty() && !copy.isEmpty() && copy.checkpoint().isPresent()) {
             throw new LinkException("the source suddenly has nothing to copy, and may have lost its data; restore it,"
                     + " or empty the copy with: pharos sites accept "
@@ -199,8 +200,8 @@ final class LinkSession {
         Set<String> replaced = new HashSet<>();
         for (WatchEvent event : events) {
             KeyValue pair = event.keyValue();
-            reached =
-                    event.isPut() ? reached.withPut(pair).plusKeys(pair.version() == 1 ? 1 : 0) : reached.plusKeys(-1);
+            reached = event.isPut() ? reached.withPut(pair) : reached;
+            reached = event.isDelete() || pair.version() == 1 ? reached.toggleKey(pair.key()) : reached;
             selector.findExportChange(event, copy).ifPresent(service -> {
                 boolean starts = copy.get(event.key()).isEmpty();
                 replaced.add(service);

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class SourceFeed implements WatchListener, AutoCloseable {
     private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_READS_BEFORE_OPEN = 15;
 
     private final BlockingDeque<Item> items = new LinkedBlockingDeque<>();
     private final Semaphore room = new Semaphore(MAX_BYTES);
@@ -87,7 +88,10 @@ final class SourceFeed implements WatchListener, AutoCloseable {
     /** Waits until the source has answered the watch, or has failed to. Any later reconnect ends the feed. */
     void awaitOpen() throws InterruptedException {
         Item first = next();
-        while (first instanceof Confirmed) {
+        for (int reads = 0; first instanceof Confirmed; reads++) {
+            if (reads == MAX_READS_BEFORE_OPEN) {
+                throw new LinkException("the source answers reads, but opens no watch; check the proxies on the way");
+            }
             // A confirmation is only a read, and says nothing about the watch.
             first = next();
         }
