@@ -89,6 +89,7 @@ final class PharosLoadBalancer extends LoadBalancer {
                 Optional.ofNullable(connections.remove(instance.id())).ifPresent(InstanceConnection::close);
             }
         }
+        instances = ConnectedInstances.of(snapshot, connections);
         resolutionError = error;
         isResolutionCurrent = true;
         updatePicker();
