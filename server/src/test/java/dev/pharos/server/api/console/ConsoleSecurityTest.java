@@ -66,6 +66,8 @@ class ConsoleSecurityTest {
         anonymous.put("hidden/classified/instances/i", "{\"host\":\"h\",\"status\":\"failing\"}");
         anonymous.put("hidden/s/instances/classified", "{\"host\":\"h\"}");
         anonymous.put("pharos.haproxy/hidden/classified/status", "{\"generations\":[]}");
+        anonymous.put("hidden/classified/settings", "{\"export\":\"true\"}");
+        anonymous.put("sites.links/classified/report/hidden/", "");
         anonymous.put("hidden-classified", "classified");
         revision = anonymous.put("open/key", "value");
         for (String user : List.of("root", "ada", "bob", "classified")) {
