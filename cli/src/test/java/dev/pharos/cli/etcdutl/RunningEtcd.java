@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Assumptions;
 /** An etcd server as a process: the installed one, or that of {@code -Dpharos.etcd}. */
 final class RunningEtcd implements AutoCloseable {
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
-    private static final Path ETCDUTL = Path.of(System.getProperty("pharos.etcdutl", "/usr/bin/etcdutl"));
     private static final int TIMEOUT_SECONDS = 60;
 
     private final EtcdProcess process;
@@ -53,15 +52,9 @@ final class RunningEtcd implements AutoCloseable {
 
     /** Runs {@code snapshot restore} of the tool for this release. Skips the test if it isn't installed. */
     static void restore(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
-        if (isNew()) {
-            Assumptions.assumeTrue(
-                    Files.isExecutable(ETCDUTL),
-                    "skipped: this etcd needs etcdutl, and " + ETCDUTL + " is not installed");
-            command.add(ETCDUTL.toString());
-        } else {
-            command.addAll(oldTool());
-        }
+        Path program = EtcdProcess.restoreProgram();
+        Assumptions.assumeTrue(Files.isExecutable(program), "skipped: " + program + " is not installed");
+        List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of("snapshot", "restore"));
         command.addAll(List.of(arguments));
         run(command);

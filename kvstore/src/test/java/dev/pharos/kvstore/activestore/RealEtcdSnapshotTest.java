@@ -4,6 +4,7 @@ import static dev.pharos.kvstore.apply.Commands.command;
 import static dev.pharos.kvstore.apply.Commands.grant;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -17,6 +18,7 @@ import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.snapshot.SnapshotStore;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -77,7 +79,7 @@ class RealEtcdSnapshotTest {
             assertThat(follower.state.replicatedState().cluster().state().members())
                     .containsOnlyKeys(memberId);
             assertThat(follower.state.replicatedState().cluster().state().version())
-                    .isEqualTo("3.4.0");
+                    .isEqualTo(EtcdProcess.version().replaceFirst("[0-9]+$", "0"));
             log(follower, 1000);
         }
     }
@@ -113,9 +115,10 @@ class RealEtcdSnapshotTest {
         }
     }
 
-    /** etcd only learns the members from this list. */
+    /** Before 3.6, etcd only learns the members from this list. */
     @Test
     void etcd_starts_from_our_snapshot_with_its_members() throws IOException {
+        assumeFalse(EtcdProcess.isAtLeast36(), "skipped: this etcd reads the members from its database");
         Path saved = folder.resolve("saved");
         Path data = folder.resolve("data");
         String peerUrl = RealEtcd.freeUrl();

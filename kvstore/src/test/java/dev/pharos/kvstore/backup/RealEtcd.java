@@ -73,12 +73,12 @@ public final class RealEtcd implements AutoCloseable {
     public String ctl(String... arguments) {
         List<String> all = new ArrayList<>(List.of("--endpoints", process.clientUrl()));
         all.addAll(List.of(arguments));
-        return run(all);
+        return run(ETCDCTL, all);
     }
 
     /** Runs etcdctl on files. */
     public static String offline(String... arguments) {
-        return run(List.of(arguments));
+        return run(ETCDCTL, List.of(arguments));
     }
 
     /** Restores a snapshot as member {@code m} of a single-member cluster. */
@@ -90,7 +90,7 @@ public final class RealEtcd implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
         arguments.addAll(List.of("--data-dir", data.toString()));
         arguments.addAll(identity(peerUrl, cluster));
-        run(arguments);
+        run(EtcdProcess.restoreProgram(), arguments);
     }
 
     /** All encoded pairs at a revision. */
@@ -132,8 +132,8 @@ public final class RealEtcd implements AutoCloseable {
         return (int) answer.getAsJsonObject("HashKV").get("hash").getAsLong();
     }
 
-    private static String run(List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(ETCDCTL.toString()));
+    private static String run(Path program, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("ETCDCTL_API", "3");

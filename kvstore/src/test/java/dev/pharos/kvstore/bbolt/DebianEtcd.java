@@ -83,11 +83,15 @@ final class DebianEtcd implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
         command.addAll(List.of("--data-dir", data.toString()));
         command.addAll(identity(peerPort));
-        run("", command);
+        run(EtcdProcess.restoreProgram(), "", command);
     }
 
     private static String run(String input, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(ETCDCTL.toString()));
+        return run(ETCDCTL, input, arguments);
+    }
+
+    private static String run(Path program, String input, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("ETCDCTL_API", "3");

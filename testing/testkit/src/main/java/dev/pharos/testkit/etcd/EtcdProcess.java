@@ -55,6 +55,14 @@ public final class EtcdProcess implements AutoCloseable {
         return PROGRAM;
     }
 
+    /**
+     * The program whose {@code snapshot restore} suits this etcd: Debian's etcdctl, or from 3.6 on the etcdutl beside
+     * it. An older tool leaves the backup's members in the database, where newer releases look for them.
+     */
+    public static Path restoreProgram() {
+        return isAtLeast36() ? PROGRAM.resolveSibling("etcdutl") : Path.of("/usr/bin/etcdctl");
+    }
+
     public static boolean isInstalled() {
         return Files.isExecutable(PROGRAM);
     }
