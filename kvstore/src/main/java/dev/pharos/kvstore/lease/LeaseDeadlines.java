@@ -47,12 +47,15 @@ final class LeaseDeadlines {
      */
     private final BitSet clearing = new BitSet();
 
+    /** Leases that buy no grace, so that a few of them can't keep one going: they are new, or have been late before. */
+    private final BitSet counted = new BitSet();
+
     /** The current or last period of grace, since the start of the term. */
     private long graceFrom;
 
     private long graceUntil = -CROWD_NANOS;
 
-    /** Grows with the number of leases at the start of the term, so that a few clients can't keep a grace going. */
+    /** Grows with the number of leases at the start of the term. */
     private final long lastGrace;
 
     LeaseDeadlines(LeaseTable leases, long term, long nowNanos) {
@@ -106,6 +109,7 @@ final class LeaseDeadlines {
     }
 
     void start(int slot, long nowNanos) {
+        counted.set(slot);
         wheel.schedule(slot, addSeconds(nanosSinceStart(nowNanos), leases.ttlSeconds(slot)));
     }
 
@@ -126,14 +130,17 @@ final class LeaseDeadlines {
     }
 
     /** Call it before any lease has expired. */
-    void startGraceAfterRestart() {
-        graceUntil = Math.min(lastGrace, MAX_GRACE_AFTER_RESTART_NANOS);
+    void startGraceAfterRestart(Duration sinceRestart) {
+        graceUntil = Math.max(graceUntil, Math.min(lastGrace, MAX_GRACE_AFTER_RESTART_NANOS) - sinceRestart.toNanos());
     }
 
     /** A renewal is late in the last sixth of the TTL. Most clients renew after a third, and some after 80%. */
     private void countIfLate(int slot, long nowNanos) {
         long now = nanosSinceStart(nowNanos);
-        if (now < lastGrace && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 6) {
+        if (now < lastGrace
+                && !counted.get(slot)
+                && wheel.expiry(slot) - now < addSeconds(0, leases.effectiveTtlSeconds(slot)) / 6) {
+            counted.set(slot);
             graceFrom = now < graceUntil ? graceFrom : now;
             long bought = Math.max(now - CROWD_NANOS, graceUntil) + GRACE_PER_LEASE_NANOS;
             graceUntil = Math.max(graceUntil, Math.min(bought, Math.min(now + MAX_GRACE_AHEAD_NANOS, lastGrace)));

@@ -292,11 +292,11 @@ public final class LeaseStore {
         }
     }
 
-    /** Like {@link #promote}, for the first leader after all members were away. A large fleet gets time to return. */
-    public void promoteAfterRestart(Duration extension, long term) {
+    /** Like {@link #promote}, for a leader after all members were away. A large fleet gets time to return. */
+    public void promoteAfterRestart(Duration extension, long term, Duration sinceRestart) {
         synchronized (lock) {
             promote(extension, term);
-            requireNonNull(deadlines).startGraceAfterRestart();
+            requireNonNull(deadlines).startGraceAfterRestart(sinceRestart);
         }
     }
 

@@ -145,7 +145,7 @@ class LeaseStoreTest {
     @CsvSource({"10, 10", "1000, 50", "5000, 60"})
     void after_a_restart_a_fleet_has_time_to_return(int leases, int seconds) {
         LongStream.rangeClosed(1, leases).forEach(id -> book.grant(id, 10));
-        book.promoteAfterRestart(Duration.ZERO, 1);
+        book.promoteAfterRestart(Duration.ZERO, 1, Duration.ZERO);
 
         clock.advanceSeconds(seconds - 1);
         assertThat(book.pollExpired(1, leases)).isEmpty();
@@ -163,6 +163,7 @@ class LeaseStoreTest {
     void a_few_leases_that_are_always_late_hold_up_no_expiry() {
         book.grant(0xdead, 20);
         LongStream.rangeClosed(1, 100).forEach(id -> book.grant(id, 2));
+        LongStream.rangeClosed(101, 5000).forEach(id -> book.grant(id, 1000));
         book.promote(Duration.ZERO, 1);
 
         for (int round = 0; round < 11; round++) {

@@ -14,6 +14,7 @@ import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -34,8 +35,13 @@ public final class LeadershipListener implements RaftObserver, TermListener {
     private long leadingTerm;
     private long appliedTerm;
 
-    /** The term of the first leader that this process has known. */
-    private long firstTerm;
+    /** The last term in which this member has voted or stood for election. */
+    private long electionTerm;
+
+    private boolean hasKnownLeader;
+
+    /** When all members had been away, as far as this one knows: it has seen the election of its first leader. */
+    private OptionalLong restartNanos = OptionalLong.empty();
 
     /** Heartbeats of the current leader that name entries which this member doesn't have. Owned by the Raft thread. */
     private int impossibleHeartbeats;
@@ -91,6 +97,9 @@ public final class LeadershipListener implements RaftObserver, TermListener {
 
     /** Starts all leases again, because their programs couldn't reach this member until now. */
     public synchronized void servingStarted() {
+        if (restartNanos.isPresent()) {
+            restartNanos = OptionalLong.of(System.nanoTime());
+        }
         promoteLeasesIfLeading();
     }
 
@@ -102,8 +111,9 @@ public final class LeadershipListener implements RaftObserver, TermListener {
         if (leadingTerm == 0 || leadingTerm != appliedTerm) {
             return;
         }
-        if (leadingTerm == firstTerm) {
-            leases.promoteAfterRestart(electionTimeout, leadingTerm);
+        if (restartNanos.isPresent()) {
+            Duration sinceRestart = Duration.ofNanos(System.nanoTime() - restartNanos.getAsLong());
+            leases.promoteAfterRestart(electionTimeout, leadingTerm, sinceRestart);
         } else {
             leases.promote(electionTimeout, leadingTerm);
         }
@@ -111,9 +121,7 @@ public final class LeadershipListener implements RaftObserver, TermListener {
 
     private void onRoleChange(RoleTaken taken) {
         synchronized (this) {
-            if (firstTerm == 0 && taken.leader() != 0) {
-                firstTerm = taken.term();
-            }
+            noteRestart(taken);
             if (taken.role() == RoleName.LEADER) {
                 leadingTerm = taken.term();
                 promoteLeasesIfLeading();
@@ -132,6 +140,18 @@ public final class LeadershipListener implements RaftObserver, TermListener {
                 .with("term", taken.term())
                 .with("leader", Long.toHexString(taken.leader()))
                 .write();
+    }
+
+    /** New JVMs under a fleet's load often elect again, and the next leader must not end the grace of the leases. */
+    private void noteRestart(RoleTaken taken) {
+        if (taken.leader() == 0) {
+            electionTerm = taken.role() == RoleName.PRE_CANDIDATE ? electionTerm : taken.term();
+        } else if (!hasKnownLeader) {
+            hasKnownLeader = true;
+            if (taken.role() == RoleName.LEADER || taken.term() == electionTerm) {
+                restartNanos = OptionalLong.of(System.nanoTime());
+            }
+        }
     }
 
     /** When this member has learned of the current leader. Thread-safe. */
