@@ -63,6 +63,9 @@ public final class Session implements AutoCloseable {
     /** A lost lease that may still exist and is to be renewed again; 0 for none. Handed over like the backoff. */
     private long resumable;
 
+    /** A lost lease that may still exist, and would keep others waiting for its locks. Handed over like the backoff. */
+    private @Nullable KeepAliveLease abandoned;
+
     /** Whether a key was closed that the lease may have had. A cluster that was restored could have it again. */
     private volatile boolean hasClosedKey;
 
@@ -215,6 +218,7 @@ public final class Session implements AutoCloseable {
         next.whenComplete((granted, failure) -> {
             if (failure == null) {
                 backoff.reset();
+                revokeAbandoned();
                 onGranted(granted);
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
                 close();
@@ -229,6 +233,14 @@ public final class Session implements AutoCloseable {
                         .thenRunAsync(this::requestLease, client.dispatcher().serialExecutor());
             }
         });
+    }
+
+    /** After an outage, the cluster keeps leases for longer than their TTL. */
+    private void revokeAbandoned() {
+        if (abandoned != null) {
+            abandoned.close();
+            abandoned = null;
+        }
     }
 
     void onKeyClosed() {
@@ -316,7 +328,9 @@ public final class Session implements AutoCloseable {
             }
         }
         if (recovering) {
-            resumable = onLoss == OnLoss.RESUME && reason == LeaseLossReason.NOT_RENEWED_IN_TIME ? lostLease.id() : 0;
+            boolean mayExist = reason == LeaseLossReason.NOT_RENEWED_IN_TIME;
+            resumable = mayExist && onLoss == OnLoss.RESUME ? lostLease.id() : 0;
+            abandoned = mayExist && onLoss == OnLoss.REPLACE ? lostLease : null;
             requestLease();
         }
     }
