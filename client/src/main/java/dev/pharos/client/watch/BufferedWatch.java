@@ -18,10 +18,8 @@ final class BufferedWatch implements Consumer<WatchNotification> {
     private final WatchSession session;
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** No more notifications are accepted. Owner of this and the next field: the event loop. */
+    /** No more notifications are accepted. Owned by the event loop. */
     private boolean isFull;
-
-    private boolean wasCreated;
 
     /** The history that the delivered revisions belong to. */
     private volatile ClusterEpoch epoch;
@@ -98,13 +96,10 @@ final class BufferedWatch implements Consumer<WatchNotification> {
             execute(session::checkClusterEpoch);
             return;
         }
-        if (wasCreated && header.getRevision() + 1 < notification.watch().nextRevision()) {
-            execute(session::checkRevision);
-        }
+        boolean isBehind = header.getRevision() + 1 < notification.watch().nextRevision();
         int generation = session.stream().generation();
-        execute(() -> session.onCreated(generation));
+        execute(() -> session.onCreated(generation, isBehind));
         epoch = current;
-        wasCreated = true;
     }
 
     private void execute(Runnable step) {

@@ -185,8 +185,13 @@ final class WatchSession {
     }
 
     /** A watch that was closed and opened again may be on another stream, too. */
-    void onCreated(int generation) {
-        boolean isResumed = !created.complete(true) && generation != streamGeneration;
+    void onCreated(int generation, boolean isServerBehind) {
+        boolean isFirst = created.complete(true);
+        // Only the first watch may ask for a revision that is still to come.
+        if (isServerBehind && !isFirst) {
+            checkRevision();
+        }
+        boolean isResumed = !isFirst && generation != streamGeneration;
         streamGeneration = generation;
         if (isResumed) {
             listener.onResumed();
@@ -226,7 +231,7 @@ final class WatchSession {
     }
 
     /** The watch was resumed on a server with a lower revision: the server lags behind, or history was lost. */
-    void checkRevision() {
+    private void checkRevision() {
         BufferedWatch suspectWatch = watch;
         long previous = deliveredRevision;
         Consumer<GetResult> decide = current -> {
