@@ -53,9 +53,9 @@ final class LinkTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        a = new TestSite(folder, "a");
-        b = new TestSite(folder, "b", "--quota-backend-bytes=8000000", "--bcrypt-cost=4");
-        line = FaultInjectingProxy.forServer(a.cluster.endpoint());
+        a = TestSite.embedded(folder, "a");
+        b = TestSite.embedded(folder, "b", "--quota-backend-bytes=8000000", "--bcrypt-cost=4");
+        line = FaultInjectingProxy.forServer(a.endpoints());
     }
 
     @AfterEach
@@ -228,7 +228,7 @@ final class LinkTest {
         a.restore();
         a.put("config/colour", "wrong");
 
-        b.startAgent("--import=a=" + a.cluster.endpoint(), "--import-prefix=a=config/");
+        b.startAgent("--import=a=" + a.endpoints(), "--import-prefix=a=config/");
 
         b.awaitProblem("a", CONFIG, "two sources have the name a");
     }
@@ -298,18 +298,16 @@ final class LinkTest {
 
     @Test
     void wrong_sources_are_refused_and_the_agent_with_the_right_one_takes_over() throws Exception {
-        try (TestSite other = new TestSite(folder, "other")) {
+        try (TestSite other = TestSite.embedded(folder, "other")) {
             other.put("config/colour", "wrong");
             a.put("config/colour", "red");
-            link(
-                    "--import=self=" + b.cluster.endpoint(),
-                    "--import=both=" + a.cluster.endpoint() + "," + other.cluster.endpoint());
+            link("--import=self=" + b.endpoints(), "--import=both=" + a.endpoints() + "," + other.endpoints());
             b.awaitProblem("self", SERVICES, "a site can't import itself");
             b.awaitProblem("both", SERVICES, "belong to different clusters");
             b.awaitCopy(a, CONFIG);
             b.stopAgents();
 
-            b.startAgent("--import=a=" + other.cluster.endpoint(), "--import-prefix=a=config/");
+            b.startAgent("--import=a=" + other.endpoints(), "--import-prefix=a=config/");
 
             b.awaitProblem("a", CONFIG, "two sources have the name a");
             assertThat(b.read("sites/a/config/")).containsEntry("colour", "red");
@@ -346,6 +344,49 @@ final class LinkTest {
             assertThat(b.link("a", CONFIG).orElseThrow().problem()).contains("80% of its quota");
         });
         b.put("own", "x".repeat(500_000));
+    }
+
+    @Test
+    void unreadable_records_take_no_room_from_readable_ones() throws IOException {
+        IntStream.range(0, 8).forEach(i -> a.put("discovery/orders/instances/junk" + i, "{".repeat(100_000)));
+        a.export("orders", "one");
+        a.put("discovery/private/instances/junk", "{");
+
+        link("--import-max-bytes=2000000");
+        b.awaitState("a", SERVICES, State.CURRENT);
+
+        assertThat(b.read("sites/a/discovery/")).containsOnlyKeys("orders/instances/one", "orders/settings");
+        assertThat(b.link("a", SERVICES).orElseThrow().report().skipped()).endsWith("(and 7 more)");
+    }
+
+    @Test
+    void settings_and_overrides_arrive_before_their_instances() throws IOException {
+        a.export("orders", "one");
+        a.put("discovery/orders/overrides/other", "{\"weight\":0}");
+
+        link();
+        b.awaitCopy(a, SERVICES);
+
+        assertThat(changesOf(SERVICES, 0)).containsExactly("put other", "put settings", "put one");
+    }
+
+    @Test
+    @SuppressWarnings("try") // The agent only needs to run.
+    void a_link_that_falls_behind_compares_the_states_instead_of_replaying_each_change() throws IOException {
+        a.export("busy");
+        try (FaultInjectingProxy slow = FaultInjectingProxy.forServer(b.endpoints());
+                AgentLifecycle agent = b.newAgent().start(slow.endpoint(), "--site=b", "--import=a=" + a.endpoints())) {
+            b.awaitState("a", SERVICES, State.CURRENT);
+            slow.delay(() -> Duration.ofMillis(100));
+            // Each of the deletions needs a round trip to the link's own cluster: more than three minutes in all.
+            for (int i = 0; i < 1000; i++) {
+                a.put("discovery/busy/instances/one", instance("h"));
+                a.client.kv().delete("discovery/busy/instances/one");
+            }
+            a.export("orders", "one");
+
+            b.awaitCopy(a, SERVICES);
+        }
     }
 
     @Test

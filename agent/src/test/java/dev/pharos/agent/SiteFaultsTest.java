@@ -12,12 +12,14 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.testservers.ServerProcesses;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.registry.SiteKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -33,47 +36,50 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three sites import from each other over slow lines, while faults strike at random. Whenever a checkpoint is complete,
+ * Three sites import from each other over slow lines, while faults strike. Site a has three members. Whenever a checkpoint is complete,
  * its copy must equal the source at that revision.
  */
 @Timeout(900)
 @Tag("nightly")
 final class SiteFaultsTest {
     private static final String PREFIX = "config/";
-    private static final int ROUNDS = Integer.getInteger("pharos.sites.rounds", 21);
+    private static final int FAULTS = 8;
+    private static final int ROUNDS = Integer.getInteger("pharos.sites.rounds", 3 * FAULTS);
 
     private final long seed = Long.getLong("pharos.seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final List<Line> lines = new ArrayList<>();
+    private final Map<TestSite, ServerProcesses> members = new HashMap<>();
 
     /** Two agents of the target that import from the source, and the states that the source has had. */
     private record Line(
             TestSite source,
             TestSite target,
-            FaultInjectingProxy proxy,
+            List<FaultInjectingProxy> proxies,
             List<Process> agents,
             List<NavigableMap<Long, Map<String, String>>> histories) {
         void startAgent() throws IOException {
+            String urls = proxies.stream().map(FaultInjectingProxy::endpoint).collect(Collectors.joining(","));
             agents.add(target.newAgent()
                     .startProcess(
-                            target.cluster.endpoint(),
+                            target.endpoints(),
                             "--site=" + target.name,
-                            "--import=" + source.name + "=" + proxy.endpoint(),
+                            "--import=" + source.name + "=" + urls,
                             "--import-prefix=" + source.name + "=" + PREFIX));
         }
     }
 
     @Test
     void every_copy_equals_its_source_at_a_known_revision(@TempDir Path folder) throws Exception {
-        try (TestSite a = new TestSite(folder, "a");
-                TestSite b = new TestSite(folder, "b");
-                TestSite c = new TestSite(folder, "c")) {
+        try (TestSite a = startSite(folder, "a", 3);
+                TestSite b = startSite(folder, "b", 1);
+                TestSite c = startSite(folder, "c", 1)) {
             try {
                 connect(a, b, 25);
                 connect(b, c, 60);
                 connect(c, a, 100);
                 for (int round = 0; round < ROUNDS; round++) {
-                    strike(lines.get(round % lines.size()), round % 7);
+                    strike(lines.get(round % lines.size()), round % FAULTS);
                 }
                 for (Line line : lines) {
                     checkHistory(line);
@@ -83,22 +89,31 @@ final class SiteFaultsTest {
             } finally {
                 lines.forEach(line -> {
                     line.agents().forEach(Process::destroyForcibly);
-                    line.proxy().close();
+                    line.proxies().forEach(FaultInjectingProxy::close);
                 });
             }
         }
+    }
+
+    private TestSite startSite(Path folder, String name, int size) {
+        ServerProcesses cluster = new ServerProcesses(TestSite.clusterFolder(folder, name), size);
+        TestSite site = TestSite.of(folder, name, cluster);
+        members.put(site, cluster);
+        return site;
     }
 
     private void connect(TestSite source, TestSite target, int oneWayMillis) throws IOException {
         Line line = new Line(
                 source,
                 target,
-                FaultInjectingProxy.forServer(source.cluster.endpoint()),
+                Stream.of(members.get(source).endpoints())
+                        .map(FaultInjectingProxy::forServer)
+                        .toList(),
                 new ArrayList<>(),
                 new ArrayList<>());
-        line.proxy().delay(() -> Duration.ofMillis(oneWayMillis));
+        line.proxies().forEach(proxy -> proxy.delay(() -> Duration.ofMillis(oneWayMillis)));
         lines.add(line);
-        source.put(PREFIX + "fixed", "");
+        TestAgent.await(() -> source.put(PREFIX + "fixed", ""));
         startHistory(line);
         write(line);
         line.startAgent();
@@ -109,21 +124,18 @@ final class SiteFaultsTest {
         TestSite source = line.source();
         write(line);
         switch (fault) {
-            case 0 -> line.proxy().dropRequests();
-            case 1 -> line.proxy().dropResponses();
+            case 0 -> line.proxies().forEach(FaultInjectingProxy::dropRequests);
+            case 1 -> line.proxies().forEach(FaultInjectingProxy::dropResponses);
             case 2 -> {
                 line.agents().remove(0).destroyForcibly().waitFor();
                 line.startAgent();
             }
             case 3 -> pauseAgents(line);
-            case 4 -> {
-                line.target().cluster.member(0).stop();
-                write(line);
-                line.target().cluster.member(0).start();
-            }
-            case 5 -> {
+            case 4 -> killLeader(line.target(), line);
+            case 5 -> killLeader(source, line);
+            case 6 -> {
                 lines.forEach(this::checkHistory);
-                line.proxy().block();
+                line.proxies().forEach(FaultInjectingProxy::block);
                 write(line);
                 source.client
                         .kv()
@@ -132,11 +144,24 @@ final class SiteFaultsTest {
             default -> restore(line);
         }
         write(line);
-        line.proxy().heal();
-        line.proxy().delay(() -> Duration.ofMillis(ThreadLocalRandom.current().nextInt(25, 100)));
+        for (FaultInjectingProxy proxy : line.proxies()) {
+            proxy.heal();
+            proxy.delay(() -> Duration.ofMillis(ThreadLocalRandom.current().nextInt(25, 100)));
+        }
         write(line);
         line.target().awaitCopy(source, PREFIX);
         line.target().awaitCopy(source, "discovery/");
+    }
+
+    /** The link is still copying the last changes, because it lags by the delay of its line. */
+    private void killLeader(TestSite site, Line line) throws InterruptedException {
+        ServerProcesses cluster = members.get(site);
+        int leader = cluster.awaitLeader();
+        cluster.kill(leader);
+        if (site != line.source() || cluster.endpoints().length > 1) {
+            write(line);
+        }
+        cluster.start(leader);
     }
 
     /** Each agent in turn wakes up after the other one has taken over, and believes that it is still active. */
@@ -154,7 +179,7 @@ final class SiteFaultsTest {
         line.source().backUp();
         write(line);
         line.target().awaitCopy(line.source(), PREFIX);
-        line.proxy().block();
+        line.proxies().forEach(FaultInjectingProxy::block);
         line.source().restore();
         startHistory(line);
     }

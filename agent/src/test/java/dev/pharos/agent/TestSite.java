@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testservers.ServerProcesses;
 import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.value.Bytes;
@@ -18,19 +20,62 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A site with a cluster of one member, and the agents that import into it. */
+/** A site with its cluster, and the agents that import into it. */
 final class TestSite implements AutoCloseable {
     final String name;
-    final LocalCluster cluster;
     final Client client;
     private final Path folder;
+    private final List<String> endpoints;
+    private final MemberAction stop;
+    private final MemberAction start;
+    private final Runnable closeCluster;
     private final List<AgentLifecycle> agents = new ArrayList<>();
 
-    TestSite(Path parent, String name, String... flags) throws InterruptedException {
+    private interface MemberAction {
+        void run(int member) throws InterruptedException;
+    }
+
+    private TestSite(
+            Path parent,
+            String name,
+            List<String> endpoints,
+            MemberAction stop,
+            MemberAction start,
+            Runnable closeCluster) {
         this.name = name;
         this.folder = parent.resolve(name);
-        this.cluster = LocalCluster.start(folder.resolve("cluster"), flags);
-        this.client = Client.connect(cluster.endpoint());
+        this.endpoints = endpoints;
+        this.stop = stop;
+        this.start = start;
+        this.closeCluster = closeCluster;
+        this.client = Client.connect(endpoints.toArray(String[]::new));
+    }
+
+    /** Starts a site with one member in this JVM. */
+    static TestSite embedded(Path parent, String name, String... flags) throws InterruptedException {
+        LocalCluster cluster = LocalCluster.start(clusterFolder(parent, name), flags);
+        LocalServer member = cluster.member(0);
+        return new TestSite(
+                parent,
+                name,
+                List.of(member.endpoint()),
+                only -> member.stop(),
+                only -> member.start(),
+                cluster::close);
+    }
+
+    /** Returns a site whose members are stopped with SIGKILL. They must have been started in {@link #clusterFolder}. */
+    static TestSite of(Path parent, String name, ServerProcesses members) {
+        return new TestSite(parent, name, List.of(members.endpoints()), members::kill, members::start, members::close);
+    }
+
+    static Path clusterFolder(Path parent, String name) {
+        return parent.resolve(name).resolve("cluster");
+    }
+
+    /** Returns the members' addresses, with commas between them. */
+    String endpoints() {
+        return String.join(",", endpoints);
     }
 
     static String instance(String host) {
@@ -44,7 +89,7 @@ final class TestSite implements AutoCloseable {
     TestAgent startAgent(String... flags) throws IOException {
         TestAgent agent = newAgent();
         agents.add(agent.start(
-                cluster.endpoint(),
+                endpoints(),
                 Stream.concat(Stream.of("--site=" + name), Stream.of(flags)).toArray(String[]::new)));
         return agent;
     }
@@ -102,27 +147,33 @@ final class TestSite implements AutoCloseable {
                 () -> assertThat(read("sites/" + source.name + "/" + prefix)).isEqualTo(source.read(prefix)));
     }
 
-    /** Saves the member's files, as a backup of its disk does. */
+    /** Saves the members' files, as a backup of their disks does. */
     void backUp() throws IOException, InterruptedException {
-        replace(cluster.member(0).dataDir(), folder.resolve("backup"));
+        replace(folder.resolve("cluster"), folder.resolve("backup"));
     }
 
     /** Returns to the saved files. The cluster keeps its id, and counts the same revisions again. */
     void restore() throws IOException, InterruptedException {
-        replace(folder.resolve("backup"), cluster.member(0).dataDir());
+        replace(folder.resolve("backup"), folder.resolve("cluster"));
     }
 
     private void replace(Path from, Path to) throws IOException, InterruptedException {
-        cluster.member(0).stop();
+        forAllMembers(stop);
         assertThat(TestAgent.run("sh", "-c", "rm -rf \"$1\" && cp -a \"$0\" \"$1\"", from.toString(), to.toString()))
                 .isEmpty();
-        cluster.member(0).start();
+        forAllMembers(start);
+    }
+
+    private void forAllMembers(MemberAction action) throws InterruptedException {
+        for (int member = 0; member < endpoints.size(); member++) {
+            action.run(member);
+        }
     }
 
     @Override
     public void close() {
         stopAgents();
         client.close();
-        cluster.close();
+        closeCluster.run();
     }
 }

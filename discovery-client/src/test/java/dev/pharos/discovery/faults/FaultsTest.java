@@ -12,6 +12,8 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.testservers.JavaProcess;
+import dev.pharos.testservers.ServerProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -50,7 +52,7 @@ final class FaultsTest {
 
     @BeforeEach
     void start() {
-        servers = new ServerProcesses(folder);
+        servers = new ServerProcesses(folder, 3);
         client = Client.connect(servers.endpoints());
         discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
         view = discovery.service(SERVICE);
@@ -140,7 +142,7 @@ final class FaultsTest {
         List<Registration> registrations = register(0, 3, ttl);
         SnapshotWaiter.awaitAvailable(view, ids(0, 3));
         Subscription subscription = recordSnapshots();
-        int leader = servers.leader(client);
+        int leader = servers.awaitLeader();
         servers.kill(leader);
         Registration added = register(3, 4, ttl).get(0);
         SnapshotWaiter.awaitAvailable(view, ids(0, 4));

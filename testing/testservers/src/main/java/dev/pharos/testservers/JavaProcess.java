@@ -1,9 +1,10 @@
-package dev.pharos.discovery.faults;
+package dev.pharos.testservers;
 
 import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,7 @@ public final class JavaProcess implements AutoCloseable {
         List<String> command = TestJvm.command(main.getName(), "-Xmx256m");
         command.addAll(List.of(arguments));
         try {
+            Files.createDirectories(log.toAbsolutePath().getParent());
             ProcessBuilder program = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(Redirect.appendTo(log.toFile()));
@@ -37,7 +39,7 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /** Sends SIGTERM and waits for the end of the process. */
-    void terminate() throws InterruptedException {
+    public void terminate() throws InterruptedException {
         process.destroy();
         process.waitFor();
     }
@@ -46,15 +48,15 @@ public final class JavaProcess implements AutoCloseable {
         return process.isAlive();
     }
 
-    void kill() throws InterruptedException {
+    public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
-    void pause() throws InterruptedException {
+    public void pause() throws InterruptedException {
         signal("STOP");
     }
 
-    void resume() throws InterruptedException {
+    public void resume() throws InterruptedException {
         signal("CONT");
     }
 
