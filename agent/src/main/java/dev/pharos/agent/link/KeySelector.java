@@ -47,7 +47,10 @@ final class KeySelector {
     /** Says which keys were left out; empty if none were. */
     String skipped() {
         if (skipped.isEmpty()) {
-            return "";
+            return oversized.keySet().stream()
+                    .findAny()
+                    .map(service -> shorten(service) + " was too large, and may lack instances")
+                    .orElse("");
         }
         String others = (skipped.size() == MAX_SKIPPED ? "at least " : "") + (skipped.size() - 1);
         return skipped.firstEntry().getValue() + (skipped.size() > 1 ? " (and " + others + " more)" : "");
@@ -67,47 +70,50 @@ final class KeySelector {
         Map<Bytes, Bytes> selected = new TreeMap<>();
         long selectedBytes = 0;
         // The settings are the last key of a service, so the others wait for them.
-        List<KeyValue> waiting = new ArrayList<>();
+        Map<Bytes, Bytes> waiting = new HashMap<>();
         long waitingBytes = 0;
+        Optional<String> undecided = Optional.empty();
         while (pairs.hasNext()) {
             KeyValue pair = pairs.next();
             if (options.isRegistry() && options.registry().parse(pair.key()).isEmpty()) {
                 continue;
             }
-            if (!waiting.isEmpty() && !options.groupOf(waiting.get(0).key()).equals(options.groupOf(pair.key()))) {
+            Optional<String> group = Optional.of(options.groupOf(pair.key()));
+            if (!group.equals(undecided)) {
+                undecided.ifPresent(this::forgetUnexported);
+                undecided = group;
                 waiting.clear();
                 waitingBytes = 0;
             }
-            if (waitingBytes <= limitFor(pair.key()) || isSettings(pair.key())) {
-                waiting.add(pair);
-                waitingBytes += SiteCopy.sizeOf(pair.key(), pair.value());
+            if (isSettings(pair.key()) && !exports(pair)) {
+                continue;
             }
-            if (!options.isRegistry() || (isSettings(pair.key()) && exports(pair))) {
-                selectedBytes += admitAll(waiting, selected);
+            long size = SiteCopy.sizeOf(pair.key(), pair.value());
+            if (admits(pair, waitingBytes + size)) {
+                waiting.put(pair.key().compact(), pair.value().compact());
+                waitingBytes += size;
+            }
+            if (!options.isRegistry() || isSettings(pair.key())) {
+                selected.putAll(waiting);
+                selectedBytes += waitingBytes;
                 SiteCopy.requireSize(options, selectedBytes);
-                waiting.clear();
-                waitingBytes = 0;
+                undecided = Optional.empty();
             }
         }
+        undecided.ifPresent(this::forgetUnexported);
         return selected;
+    }
+
+    /** Of a service that isn't exported, only unreadable settings are worth a report. */
+    private void forgetUnexported(String service) {
+        Bytes first = Bytes.fromUtf8(service);
+        skipped.subMap(first, KeyRange.prefixEnd(first)).keySet().removeIf(key -> !isSettings(key));
+        oversized.remove(service);
     }
 
     /** Overrides get more room than instances, so that no copied instance loses the one that disables it. */
     private long limitFor(Bytes key) {
         return options.isInstance(key) ? options.maxGroupBytes() : options.maxBytes() / 2;
-    }
-
-    /** Returns the size of what it has added. */
-    private long admitAll(List<KeyValue> group, Map<Bytes, Bytes> selected) {
-        long bytes = 0;
-        for (KeyValue pair : group) {
-            long size = SiteCopy.sizeOf(pair.key(), pair.value());
-            if (admits(pair, bytes + size)) {
-                selected.put(pair.key().compact(), pair.value().compact());
-                bytes += size;
-            }
-        }
-        return bytes;
     }
 
     /** Returns the prefix of the service whose export this event starts or ends. */

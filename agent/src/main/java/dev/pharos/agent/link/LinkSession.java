@@ -40,6 +40,9 @@ final class LinkSession {
     private final LinkOptions options;
     private int exportsInARow;
 
+    /** Whether the last replay has been given up, because a comparison is faster. */
+    private boolean isOverrun;
+
     LinkSession(LinkSource source, SiteCopy copy, KeySelector selector, LinkReporter reporter, LinkOptions options) {
         this.source = source;
         this.copy = copy;
@@ -79,7 +82,6 @@ final class LinkSession {
 
     /** Returns true if the states should be compared again. */
     private boolean compareAndFollow() throws InterruptedException {
-        boolean isOverrun = exportsInARow > MAX_EXPORTS_IN_A_ROW;
         long askedAtNanos = System.nanoTime();
         ResponseHeader now = source.identify(copy.checkpoint());
         source.requireOneCluster(now);
@@ -137,10 +139,13 @@ final class LinkSession {
 
     /** Returns true if the states should be compared now. */
     private boolean follow(SourceFeed feed) throws InterruptedException {
+        isOverrun = false;
+        feed.startReplay();
         while (true) {
             SourceFeed.Item item = feed.take();
             if (item instanceof SourceFeed.Events events) {
-                if (!applyAll(events.events())) {
+                isOverrun = feed.isFallingBehind() || !applyAll(events.events());
+                if (isOverrun) {
                     return true;
                 }
             } else if (item instanceof SourceFeed.Confirmed confirmed) {
@@ -151,7 +156,7 @@ final class LinkSession {
                 }
             } else if (item instanceof SourceFeed.Ended ended) {
                 copy.flush();
-                Optional<CallFailedException> failure = ended.failure().filter(reason -> !isOtherHistory(reason));
+                Optional<RuntimeException> failure = ended.failure().filter(reason -> !isOtherHistory(reason));
                 if (failure.isPresent()) {
                     throw failure.get();
                 }
@@ -164,10 +169,11 @@ final class LinkSession {
         }
     }
 
-    private static boolean isOtherHistory(CallFailedException failure) {
-        return failure.is(EtcdError.COMPACTED)
-                || failure.is(EtcdError.FUTURE_REVISION)
-                || failure.is(EtcdError.CLUSTER_ID_MISMATCH);
+    private static boolean isOtherHistory(RuntimeException failure) {
+        return failure instanceof CallFailedException call
+                && (call.is(EtcdError.COMPACTED)
+                        || call.is(EtcdError.FUTURE_REVISION)
+                        || call.is(EtcdError.CLUSTER_ID_MISMATCH));
     }
 
     /** Returns false if it has stopped before a revision, because too many exports start. */

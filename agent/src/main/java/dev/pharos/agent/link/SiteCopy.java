@@ -134,16 +134,19 @@ final class SiteCopy {
     }
 
     /**
-     * Returns the changes that lead to these keys below a prefix. Instances drain before they are removed: callers
-     * would otherwise take them for a mass loss, and keep them.
+     * Returns the changes that lead to these keys below a prefix. Instances arrive after the overrides and settings
+     * that may disable them. They drain before they are removed: callers would otherwise take them for a mass loss,
+     * and keep them.
      */
     List<Change> difference(String prefix, Map<Bytes, Bytes> wanted) {
         List<Change> changes = new ArrayList<>();
+        List<Change> arrivals = new ArrayList<>();
         wanted.forEach((key, value) -> {
             if (!Objects.equals(value, values.get(key))) {
-                changes.add(new Change(key, Optional.of(value)));
+                (options.isInstance(key) ? arrivals : changes).add(new Change(key, Optional.of(value)));
             }
         });
+        changes.addAll(arrivals);
         List<Change> removals = new ArrayList<>();
         Bytes first = Bytes.fromUtf8(prefix);
         values.subMap(first, KeyRange.prefixEnd(first)).forEach((key, value) -> {

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The changes of the source from a revision on, mixed with its confirmations that nothing else has changed. It buffers
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 final class SourceFeed implements WatchListener, AutoCloseable {
     private static final int MAX_BYTES = 16 << 20;
     private static final int MAX_READS_BEFORE_OPEN = 15;
+    private static final int MAX_INTERVALS_BEHIND = 3;
 
     private final BlockingDeque<Item> items = new LinkedBlockingDeque<>();
     private final Semaphore room = new Semaphore(MAX_BYTES);
@@ -33,6 +35,7 @@ final class SourceFeed implements WatchListener, AutoCloseable {
     private final Duration interval;
     private CompletableFuture<?> confirmation = CompletableFuture.completedFuture(null);
     private long nextConfirmationNanos = System.nanoTime();
+    private long caughtUpNanos = System.nanoTime();
     private volatile boolean isClosed;
 
     /** What the source has sent. */
@@ -48,7 +51,7 @@ final class SourceFeed implements WatchListener, AutoCloseable {
     record Confirmed(long revision, long askedAtNanos) implements Item {}
 
     /** No more items can be trusted. Without a failure, the connection is new, and may lead to another history. */
-    record Ended(Optional<CallFailedException> failure) implements Item {}
+    record Ended(Optional<RuntimeException> failure) implements Item {}
 
     /** @param interval between confirmations */
     SourceFeed(Client source, String prefix, long afterRevision, Duration interval) {
@@ -85,6 +88,16 @@ final class SourceFeed implements WatchListener, AutoCloseable {
         return items.isEmpty();
     }
 
+    /** Starts the time that {@link #isFallingBehind} counts. */
+    void startReplay() {
+        caughtUpNanos = System.nanoTime();
+    }
+
+    /** Returns whether changes have been waiting for so long that the copy is about to be stale. */
+    boolean isFallingBehind() {
+        return !isEmpty() && System.nanoTime() - caughtUpNanos > MAX_INTERVALS_BEHIND * interval.toNanos();
+    }
+
     /** Waits until the source has answered the watch, or has failed to. Any later reconnect ends the feed. */
     void awaitOpen() throws InterruptedException {
         Item first = next();
@@ -104,6 +117,8 @@ final class SourceFeed implements WatchListener, AutoCloseable {
         Item item = next();
         if (item instanceof Events events) {
             room.release(events.bytes());
+        } else if (item instanceof Confirmed confirmed && confirmed.askedAtNanos() - caughtUpNanos > 0) {
+            caughtUpNanos = confirmed.askedAtNanos();
         }
         return item;
     }
@@ -131,8 +146,14 @@ final class SourceFeed implements WatchListener, AutoCloseable {
     }
 
     private static Ended endOf(Throwable failure) {
-        return new Ended(
-                CompletionCause.of(failure) instanceof CallFailedException call ? Optional.of(call) : Optional.empty());
+        Throwable cause = CompletionCause.of(failure);
+        if (cause instanceof TimeoutException) {
+            return new Ended(
+                    Optional.of(
+                            new LinkException(
+                                    "the source has sent no changes for a minute, although it has some; check the proxies on the way")));
+        }
+        return new Ended(cause instanceof CallFailedException call ? Optional.of(call) : Optional.empty());
     }
 
     @Override
