@@ -135,7 +135,7 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Lets the server wait until a key is the oldest one of a queue. The future completes on a callback thread.
+     * Lets the server wait until a key is the oldest one of a queue. The future completes on the network thread.
      *
      * @param queue its keys start with this name and a slash
      * @return empty if the server isn't known to offer that
@@ -151,8 +151,8 @@ public final class Client implements AutoCloseable {
                 .setKey(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString())
                 .setCreateRevision(createRevision)
                 .build();
-        return Optional.of(dispatcher.dispatch(
-                channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED))));
+        return Optional.of(
+                channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED)));
     }
 
     /**

@@ -108,7 +108,13 @@ public final class AsyncKv {
         return map(rpc.delete(namespace.addPrefix(request.request()), timeout), decoder::delete);
     }
 
-    CompletableFuture<TxnResult> send(Txn request) {
+    /**
+     * Like {@link #commit}, but completes on the network thread, where nothing may block. That saves a hand-over.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<TxnResult> send(Txn request) {
         return map(rpc.txn(namespace.addPrefix(request.request()), timeout), decoder::txn);
     }
 

@@ -39,7 +39,7 @@ final class HeldLocks {
 
     private static CompletableFuture<Void> release(Owner owner, LockHandle handle) {
         remove(owner, handle);
-        return handle.closeAsync();
+        return handle.release();
     }
 
     private static void remove(Owner owner, LockHandle handle) {

@@ -38,7 +38,7 @@ public final class LockHandle implements AutoCloseable {
     private @Nullable CompletableFuture<Void> released;
 
     LockHandle(HeadPosition position) {
-        this(position, position.key(), Duration.ZERO, position::release);
+        this(position, position.key(), Duration.ZERO, position::releaseAndWake);
     }
 
     private LockHandle(
@@ -162,7 +162,7 @@ public final class LockHandle implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<Void> done = closeAsync();
+        CompletableFuture<Void> done = release();
         try {
             done.get(RELEASE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException interruption) {
@@ -176,7 +176,13 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /** Asynchronous variant of {@link #close}. The future completes when the release is certain. */
-    public synchronized CompletableFuture<Void> closeAsync() {
+    public CompletableFuture<Void> closeAsync() {
+        CompletableFuture<Void> done = release();
+        return done.isDone() ? done : position.session().client().dispatcher().dispatch(done);
+    }
+
+    /** May complete on the network thread. */
+    synchronized CompletableFuture<Void> release() {
         if (released == null) {
             released = release.get();
         }

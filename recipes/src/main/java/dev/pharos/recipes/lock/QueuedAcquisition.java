@@ -25,7 +25,9 @@ record QueuedAcquisition(ContenderQueue queue, String lock, String relation) imp
             return tryReenter(call);
         }
         return TimedFutures.compose(
-                queue.enter(HolderDescription.now(), call::setCreateRevision),
+                call.thread().isPresent()
+                        ? queue.enterAndWake(HolderDescription.now(), call::setCreateRevision)
+                        : queue.enter(HolderDescription.now(), call::setCreateRevision),
                 position -> CompletableFuture.completedFuture(newHandle(position, call)),
                 LockHandle::closeAsync);
     }

@@ -34,7 +34,7 @@ final class ReentrancyTracker {
                 }
                 owners.remove(owner, this);
             }
-            return handle.closeAsync();
+            return handle.release();
         }
     }
 

@@ -202,6 +202,20 @@ public final class Session implements AutoCloseable {
         return () -> removeListener(listener);
     }
 
+    /**
+     * Like {@link #addListener(SessionListener)}, but doesn't call the listener for a lease that it knows.
+     *
+     * @hidden
+     */
+    @Internal
+    public synchronized Subscription addListener(SessionListener listener, KeepAliveLease known) {
+        if (current() != known) {
+            return addListener(listener);
+        }
+        listeners.add(listener);
+        return () -> removeListener(listener);
+    }
+
     private synchronized void removeListener(SessionListener listener) {
         listeners.remove(listener);
     }

@@ -29,16 +29,20 @@ final class Contender {
     private final ContenderKeys keys;
     private final CompletableFuture<HeadPosition> result;
 
+    /** Whether the usual steps run on the network thread, because no code of the application follows them. */
+    private final boolean isDirect;
+
     /** The create revision of the keys. */
     private long revision;
 
     /** For watches of the predecessor that the servers ended. */
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
-    Contender(ContenderQueue queue, ContenderKeys keys, CompletableFuture<HeadPosition> result) {
+    Contender(ContenderQueue queue, ContenderKeys keys, CompletableFuture<HeadPosition> result, boolean isDirect) {
         this.queue = queue;
         this.keys = keys;
         this.result = result;
+        this.isDirect = isDirect;
     }
 
     /**
@@ -51,7 +55,7 @@ final class Contender {
                 .then(queue.getLast())
                 .then(keys.puts(value))
                 .otherwise(Get.key(keys.key()));
-        CompletableFuture<TxnResult> written = keys.commitWithRetries(entry, this::isWaiting);
+        CompletableFuture<TxnResult> written = handOver(keys.sendWithRetries(entry, this::isWaiting));
         result.whenComplete((position, failure) -> {
             if (failure != null) {
                 written.whenComplete((result, none) -> keys.release());
@@ -71,6 +75,10 @@ final class Contender {
                 checkPosition();
             }
         });
+    }
+
+    private <T> CompletableFuture<T> handOver(CompletableFuture<T> step) {
+        return isDirect ? step : keys.client().dispatcher().dispatch(step);
     }
 
     private boolean isWaiting() {
@@ -113,7 +121,7 @@ final class Contender {
             return;
         }
         result.whenComplete((position, failure) -> turn.get().cancel(false));
-        turn.get().whenComplete((response, failure) -> {
+        handOver(turn.get()).whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(new HeadPosition(keys, revision));
             } else if (isWaiting()) {

@@ -56,7 +56,7 @@ final class ContenderKeys implements SessionListener {
 
     static ContenderKeys create(Session session, KeepAliveLease lease, List<String> keys) {
         ContenderKeys contenderKeys = new ContenderKeys(session, lease, keys);
-        contenderKeys.subscription = session.addListener(contenderKeys);
+        contenderKeys.subscription = session.addListener(contenderKeys, lease);
         if (contenderKeys.remaining().isZero()) {
             contenderKeys.lost.complete(null);
         }
@@ -133,12 +133,17 @@ final class ContenderKeys implements SessionListener {
      * @param mayRetry whether to retry after a transient failure
      */
     CompletableFuture<TxnResult> commitWithRetries(Txn txn, BooleanSupplier mayRetry) {
-        return RetryingCall.start(client(), mayRetry, () -> commit(txn)).thenApply(RetryResult::value);
+        return client().dispatcher().dispatch(sendWithRetries(txn, mayRetry));
     }
 
-    /** Sends the transaction once. A failure after the end of the lease is reported as its loss. */
-    CompletableFuture<TxnResult> commit(Txn txn) {
-        return client().kv().async().commit(txn).exceptionallyCompose(failure -> {
+    /** Like {@link #commitWithRetries}, but completes on the network thread. */
+    CompletableFuture<TxnResult> sendWithRetries(Txn txn, BooleanSupplier mayRetry) {
+        return RetryingCall.start(client(), mayRetry, () -> send(txn)).thenApply(RetryResult::value);
+    }
+
+    /** Sends the transaction once, and completes on the network thread. After the end of the lease, reports its loss. */
+    CompletableFuture<TxnResult> send(Txn txn) {
+        return client().kv().async().send(txn).exceptionallyCompose(failure -> {
             ambiguous = true;
             return CompletableFuture.failedFuture(
                     remaining().isZero() ? lossException() : SessionLostException.causeOf(failure));
@@ -152,7 +157,7 @@ final class ContenderKeys implements SessionListener {
 
     /**
      * Deletes the keys, and retries until they are certainly deleted or their lease has ended. Must not be called while
-     * a write of the keys is in flight. The future fails if the servers refuse.
+     * a write of the keys is in flight. The future fails if the servers refuse, and completes on the network thread.
      */
     synchronized CompletableFuture<Void> release() {
         if (!releasing) {
@@ -178,7 +183,7 @@ final class ContenderKeys implements SessionListener {
 
     private CompletableFuture<TxnResult> delete() {
         Operation[] deletions = keys.stream().map(Delete::key).toArray(Operation[]::new);
-        return commitWithRetries(Txn.of(deletions), () -> true);
+        return sendWithRetries(Txn.of(deletions), () -> true);
     }
 
     /**

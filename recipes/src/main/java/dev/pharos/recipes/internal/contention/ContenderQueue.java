@@ -91,6 +91,18 @@ public final class ContenderQueue {
      * @param entered called with the create revision of the contender's keys, before the future completes
      */
     public CompletableFuture<HeadPosition> enter(String value, LongConsumer entered) {
+        return enter(value, entered, false);
+    }
+
+    /**
+     * Like {@link #enter(String, LongConsumer)}, for a caller whose thread waits. To save a hand-over between threads,
+     * {@code entered} and the future's dependents may run on the network thread, and must not block.
+     */
+    public CompletableFuture<HeadPosition> enterAndWake(String value, LongConsumer entered) {
+        return enter(value, entered, true);
+    }
+
+    private CompletableFuture<HeadPosition> enter(String value, LongConsumer entered, boolean isDirect) {
         CompletableFuture<HeadPosition> result = new CompletableFuture<>();
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         result.whenComplete((position, failure) -> lease.cancel(false));
@@ -99,7 +111,7 @@ public final class ContenderQueue {
                 return;
             }
             if (failure == null) {
-                new Contender(this, newKeys(granted), result).enter(value, entered);
+                new Contender(this, newKeys(granted), result, isDirect).enter(value, entered);
             } else {
                 result.completeExceptionally(SessionLostException.causeOf(failure));
             }
@@ -126,17 +138,20 @@ public final class ContenderQueue {
     private void tryEnter(ContenderKeys keys, String value, CompletableFuture<Optional<HeadPosition>> result) {
         Bytes prefix = Bytes.fromUtf8(waitPrefix);
         Compare isEmpty = Compare.createRevision(prefix, Operator.EQUAL, 0).forAll(KeyRange.prefix(prefix));
-        keys.commit(Txn.when(isEmpty).then(keys.puts(value))).whenComplete((response, failure) -> {
-            if (failure != null) {
-                keys.release();
-                result.completeExceptionally(CompletionCause.of(failure));
-            } else if (!response.succeeded()) {
-                keys.discard();
-                result.complete(Optional.empty());
-            } else if (!result.complete(Optional.of(new HeadPosition(keys, response.revision())))) {
-                keys.release();
-            }
-        });
+        session.client()
+                .dispatcher()
+                .dispatch(keys.send(Txn.when(isEmpty).then(keys.puts(value))))
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        keys.release();
+                        result.completeExceptionally(CompletionCause.of(failure));
+                    } else if (!response.succeeded()) {
+                        keys.discard();
+                        result.complete(Optional.empty());
+                    } else if (!result.complete(Optional.of(new HeadPosition(keys, response.revision())))) {
+                        keys.release();
+                    }
+                });
     }
 
     private ContenderKeys newKeys(KeepAliveLease lease) {

@@ -87,6 +87,11 @@ public final class HeadPosition {
      * end of the lease, and retries until then. Fails if the servers refuse. Idempotent.
      */
     public CompletableFuture<Void> release() {
+        return keys.client().dispatcher().dispatch(keys.release());
+    }
+
+    /** Like {@link #release}, but completes on the network thread, where nothing may block. */
+    public CompletableFuture<Void> releaseAndWake() {
         return keys.release();
     }
 }
