@@ -117,7 +117,9 @@ final class KeyRequests {
         if (!keepsValue || random.nextInt(8) == 0) {
             put.setValue(value());
         }
-        if (random.nextInt(3) == 0 && (!keepsLease || random.nextInt(8) == 0)) {
+        if (random.nextInt(3) == 0
+                && (!keepsLease || random.nextInt(8) == 0)
+                && !(keepsValue && KnownDifference.KEY_BEFORE_LEASE.concerns(version))) {
             put.setLease(lease());
         }
         return put.build();

@@ -26,12 +26,15 @@ enum KnownDifference {
     ORDER_OF_CHECKS(Since.V3_6),
     /** Before 3.4.34 and 3.5.16, a compaction removes a tombstone at its own revision, and watches miss the delete. */
     DELETION_AT_COMPACT_REVISION(Since.V3_6),
+    /** 3.7 checks the lease of a put before the key whose value it keeps, so it may report another error first. */
+    KEY_BEFORE_LEASE(Since.ONLY_BEFORE_3_7),
     /** In Go, the order of equal elements depends on their number. */
     ORDER_OF_TIES(Since.NEVER);
 
     /** The first release of etcd that follows the contract. */
     private enum Since {
         V3_6,
+        ONLY_BEFORE_3_7,
         NEVER
     }
 
@@ -42,11 +45,11 @@ enum KnownDifference {
     }
 
     boolean concerns(String version) {
-        return since == Since.NEVER || isBefore36(version);
-    }
-
-    private static boolean isBefore36(String version) {
-        String[] parts = version.split("\\.", -1);
-        return Integer.parseInt(parts[0]) == 3 && Integer.parseInt(parts[1]) < 6;
+        int minor = Integer.parseInt(version.split("\\.", -1)[1]);
+        return switch (since) {
+            case V3_6 -> minor < 6;
+            case ONLY_BEFORE_3_7 -> minor >= 7;
+            case NEVER -> true;
+        };
     }
 }

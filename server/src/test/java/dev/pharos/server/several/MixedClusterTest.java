@@ -3,9 +3,12 @@ package dev.pharos.server.several;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.Message;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -57,6 +60,23 @@ class MixedClusterTest {
         return cluster.make(program, flags);
     }
 
+    /** Pharos can only join a cluster of 3.7 after that was set to 3.6, as the guide says. */
+    private void foundAlone(ClusterProcessMember etcd) {
+        cluster.found(List.of(etcd));
+        if (EtcdProcess.version().startsWith("3.7.")) {
+            DowngradeRequest request = DowngradeRequest.newBuilder()
+                    .setAction(DowngradeRequest.DowngradeAction.ENABLE)
+                    .setVersion("3.6")
+                    .build();
+            Message unused = Await.answer(
+                    "the downgrade starts",
+                    () -> etcd.connection().maintenance().downgrade(request));
+            Await.until(
+                    "the cluster speaks 3.6",
+                    () -> PeerPage.version(etcd.peerUrl()).equals("3.6.0"));
+        }
+    }
+
     private void assertSharedWork() {
         for (ClusterProcessMember writer : cluster.members()) {
             String key = "shared/" + writer;
@@ -75,7 +95,7 @@ class MixedClusterTest {
     @Test
     void ours_joins_an_etcd_takes_the_lead_and_goes_on_alone_while_a_client_writes() {
         ClusterProcessMember etcd = etcd();
-        cluster.found(List.of(etcd));
+        foundAlone(etcd);
         try (Writer writer = new Writer(cluster)) {
             writer.awaitMore(50);
             ClusterProcessMember ours = cluster.join(etcd, ours());
@@ -119,7 +139,7 @@ class MixedClusterTest {
     @Test
     void an_etcd_that_leads_sends_a_snapshot_to_ours() {
         ClusterProcessMember etcd = etcd("--snapshot-count=100");
-        cluster.found(List.of(etcd));
+        foundAlone(etcd);
         long unused = PutBurst.through(etcd, MORE_THAN_ETCD_KEEPS, 100);
         ClusterProcessMember ours = cluster.join(etcd, ours());
         assertThat(ours.process().said()).anyMatch(line -> line.contains("applied snapshot"));
