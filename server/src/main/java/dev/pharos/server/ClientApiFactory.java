@@ -1,6 +1,8 @@
 package dev.pharos.server;
 
 import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.operations.AutoMaintenance;
+import dev.pharos.kvstore.operations.AutoMaintenance.History;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.watch.WatchHub;
@@ -19,6 +21,8 @@ import dev.pharos.server.api.v2.V2PeerStatistics;
 import dev.pharos.server.cluster.leader.LeaderLossDetector;
 import dev.pharos.server.cluster.peer.PeerNetwork;
 import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.config.CompactionOptions;
+import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.network.GrpcServerConfig;
 import dev.pharos.server.network.ResponseLimits;
@@ -102,11 +106,26 @@ record ClientApiFactory(
         return v2;
     }
 
+    /** Starts to observe the member, which must have applied its log, and to keep room in its store. */
+    void startMaintenance(ClusterMonitor monitor) {
+        CompactionOptions compaction = options().storage().compaction();
+        Optional<History> history = compaction.retention() instanceof Retention.WhatFits retention
+                ? Optional.of(new History(
+                        retention.minimum(),
+                        () -> monitor.timeline()
+                                .revisionAt(System.currentTimeMillis()
+                                        - retention.minimum().toMillis())
+                                .orElse(0)))
+                : Optional.empty();
+        AutoMaintenance maintenance = new AutoMaintenance(member, services.quota(), history, System.nanoTime());
+        monitor.start(compaction.autoMaintenance() ? () -> maintenance.check(System.nanoTime()) : () -> {});
+    }
+
     WebConsole createConsole(DataDir dataDir, MemberTls tls, PeerClient peers, DeletionLog deletions) {
         MemberReporter reporter = new MemberReporter(
                 member,
                 dataDir.root(),
-                services.quotaBytes(),
+                services.quota().quotaBytes(),
                 tls,
                 metrics.grpc().latencies());
         ClusterMonitor monitor =

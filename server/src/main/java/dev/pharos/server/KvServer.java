@@ -223,6 +223,7 @@ public final class KvServer implements AutoCloseable {
         joinCluster(peerClient);
         followAuthentication();
         startLeaderTasks(apis.services(), membership, peerHashes);
+        apis.startMaintenance(console.monitor());
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);

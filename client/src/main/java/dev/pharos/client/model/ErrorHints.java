@@ -60,7 +60,8 @@ public final class ErrorHints {
             case AUTH_FAILED -> "check the name and password in the client's credentials";
             case PERMISSION_DENIED ->
                 "one of the user's roles must cover these keys: etcdctl role grant-permission ROLE readwrite KEY";
-            case NO_SPACE -> "compact old revisions, defragment if the server is etcd, then disarm the alarm";
+            case NO_SPACE ->
+                "delete keys or compact old revisions; if the server is etcd, also defragment and disarm the alarm";
             case COMPACTED -> "revisions before the compacted one no longer exist: read the current state instead";
             case REQUEST_TOO_LARGE -> "raise the servers' limit with --max-request-bytes";
             case TOO_MANY_OPERATIONS -> "raise the servers' limit with --max-txn-ops";

@@ -66,8 +66,8 @@ final class Compactor implements AutoCloseable {
     /** Owned by the apply thread. */
     private long newestRevision;
 
-    /** Owned by the compactor's thread. */
-    private long finishedRevision;
+    /** Written by the compactor's thread. */
+    private volatile long finishedRevision;
 
     Compactor(
             Backend backend,
@@ -93,6 +93,11 @@ final class Compactor implements AutoCloseable {
             waiting.add(new CompactionJob(newestRevision, finishedRevision, List.of()));
         }
         thread.start();
+    }
+
+    /** Returns the last compaction whose records are removed. */
+    long finishedRevision() {
+        return finishedRevision;
     }
 
     /** Completes if the compactor fails; the member must then stop. */

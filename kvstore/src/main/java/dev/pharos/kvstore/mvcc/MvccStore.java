@@ -244,6 +244,11 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         return !keyQueue.isEmpty();
     }
 
+    /** Returns whether records of a compaction are still to be removed. Thread-safe. */
+    public boolean isCompacting() {
+        return compactor.finishedRevision() < newest.lastCompaction();
+    }
+
     /** Sets the listener for compactions. */
     public void setCompactionListener(CompactionListener compactions) {
         compactor.meter(compactions);

@@ -185,7 +185,7 @@ public final class KvOperations {
      * @param reservation the memory for the previous pair, if it is requested
      */
     public CompletionStage<PutResponse> put(PutRequest request, MemoryReservation reservation) {
-        return after(quota.check(request), () -> {
+        return after(quota.check(tenant, request), () -> {
             RequestValidator.validatePut(request);
             if (quota.isClosedFor(request)) {
                 return noSpace();
@@ -218,7 +218,7 @@ public final class KvOperations {
     }
 
     public CompletionStage<TxnResponse> txn(TxnRequest request, MemoryReservation reservation) {
-        return after(quota.check(request), () -> {
+        return after(quota.check(tenant, request), () -> {
             int operations = TxnValidator.validateOperations(request, maxTxnOperations);
             if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP
                     && ReadCost.isQuick(request, member.store().view())) {

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.apply.AppliedResult;
@@ -28,10 +29,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Enforces the backend quota, and the share of the heap for keys and leases: rejects writes that would exceed one of
- * them, and raises the NOSPACE alarm.
+ * them, and raises the NOSPACE alarm. Unlike etcd's, the quota limits the size in use, so nobody has to defragment.
  */
 public final class QuotaEnforcer {
     private static final long PAIR_OVERHEAD_BYTES = 256;
@@ -47,6 +49,7 @@ public final class QuotaEnforcer {
     private final MemberContext member;
     private final long quotaBytes;
     private final long heapShareBytes;
+    private final SpaceReserve reserve;
 
     /** Whether the reason of the alarm that is being raised has been logged. */
     private final AtomicBoolean explained = new AtomicBoolean();
@@ -70,6 +73,7 @@ public final class QuotaEnforcer {
         this.member = member;
         this.quotaBytes = quotaBytes;
         this.heapShareBytes = heapShareBytes;
+        this.reserve = new SpaceReserve(quotaBytes, System::nanoTime);
     }
 
     public long quotaBytes() {
@@ -77,12 +81,57 @@ public final class QuotaEnforcer {
     }
 
     /** Checks the quota, regardless of alarms. */
-    CompletionStage<Void> check(PutRequest request) {
-        return check(cost(request));
+    CompletionStage<Void> check(Tenant tenant, PutRequest request) {
+        return check(tenant, request::getKey, cost(request));
     }
 
-    CompletionStage<Void> check(TxnRequest request) {
-        return quotaBytes <= 0 && hasMemory() ? ENOUGH : check(cost(request));
+    CompletionStage<Void> check(Tenant tenant, TxnRequest request) {
+        return quotaBytes <= 0 && hasMemory() ? ENOUGH : check(tenant, () -> firstPutKey(request), cost(request));
+    }
+
+    private CompletionStage<Void> check(Tenant tenant, Supplier<ByteString> key, long cost) {
+        long used = member.store().usedBytes();
+        if (cost > 0 && reserve.appliesAt(used) && !isClosed()) {
+            try {
+                reserve.charge(
+                        tenant, key.get(), cost, used, member.applied().leases().size() > 0);
+            } catch (RequestRejectedException refused) {
+                return CompletableFuture.failedFuture(refused);
+            }
+        }
+        return check(cost);
+    }
+
+    /** Empty if all puts are in nested transactions. */
+    private static ByteString firstPutKey(TxnRequest request) {
+        return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+                .filter(RequestOp::hasRequestPut)
+                .map(operation -> operation.getRequestPut().getKey())
+                .findFirst()
+                .orElse(ByteString.EMPTY);
+    }
+
+    /** Returns the part of the quota or of the keys' memory that is used, whichever is larger. */
+    double usage() {
+        return Math.max(quotaUsage(), memoryUsage());
+    }
+
+    String describeUsage() {
+        return quotaUsage() >= memoryUsage()
+                ? "the store uses " + Math.round(100 * quotaUsage()) + "% of its quota"
+                : "keys and leases use " + Math.round(100 * memoryUsage()) + "% of their share of the heap";
+    }
+
+    private double quotaUsage() {
+        return quotaBytes <= 0 ? 0 : (double) member.store().usedBytes() / quotaBytes;
+    }
+
+    private double memoryUsage() {
+        return 1 - (double) freeHeapBytes() / heapShareBytes;
+    }
+
+    boolean hasRaisedAlarm() {
+        return member.applied().alarms().active().contains(new Alarm(member.memberId(), Kind.NOSPACE));
     }
 
     CompletionStage<Void> checkLease() {
@@ -169,13 +218,17 @@ public final class QuotaEnforcer {
 
     private CompletionStage<Void> check(long cost) {
         boolean hasMemory = hasMemory();
-        boolean fits = hasMemory && (quotaBytes <= 0 || member.store().fileBytes() + cost < quotaBytes);
+        boolean fits = hasMemory && (quotaBytes <= 0 || member.store().usedBytes() + cost < quotaBytes);
         if (fits || cost == 0) {
             return ENOUGH;
         }
-        // The alarm is already active.
-        if (member.applied().alarms().active().contains(new Alarm(member.memberId(), Kind.NOSPACE))) {
+        if (hasRaisedAlarm()) {
             return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NO_SPACE));
+        }
+        // A new member may have replayed a flood, and not yet the compaction that followed it.
+        if (member.store().isCompacting()) {
+            return CompletableFuture.failedFuture(
+                    new RequestRejectedException(EtcdError.NO_SPACE, "a compaction is making room; try again"));
         }
         if (!hasMemory && member.store().hasDeadKeys()) {
             // Dead keys leave the index when the next entries are applied. This entry has no other effect.
@@ -189,7 +242,7 @@ public final class QuotaEnforcer {
         });
     }
 
-    private CompletionStage<AppliedResult> propose(AlarmAction action) {
+    CompletionStage<AppliedResult> propose(AlarmAction action) {
         AlarmRequest alarm = AlarmRequest.newBuilder()
                 .setMemberID(member.memberId())
                 .setAction(action)
@@ -209,7 +262,7 @@ public final class QuotaEnforcer {
                             + " MiB and leases take "
                             + member.applied().leases().heapBytes() / MIB + " MiB of the " + heapShareBytes / MIB
                             + " MiB that they may take of the heap. Delete keys and compact, or restart with a larger"
-                            + " PHAROS_HEAP; then disarm the alarm NOSPACE");
+                            + " PHAROS_HEAP");
         }
     }
 

@@ -3,12 +3,19 @@ package dev.pharos.server.config;
 import dev.pharos.wire.internal.text.GoStrings;
 import java.time.Duration;
 
-/** Options of automatic compaction. */
-public record CompactionOptions(Retention retention, int batchRevisions, Duration pause) {
+/**
+ * Options of automatic compaction.
+ *
+ * @param autoMaintenance whether a member that is short of room helps itself
+ */
+public record CompactionOptions(Retention retention, boolean autoMaintenance, int batchRevisions, Duration pause) {
     /** How much history automatic compaction keeps. */
     public sealed interface Retention {
         /** Keeps all revisions: automatic compaction is off. */
         record Everything() implements Retention {}
+
+        /** Keeps as many revisions as there is room for, and those of the last {@code minimum} in any case. */
+        record WhatFits(Duration minimum) implements Retention {}
 
         /** Keeps the revisions of the last {@code length}. */
         record Period(Duration length) implements Retention {}

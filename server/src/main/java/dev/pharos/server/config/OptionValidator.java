@@ -155,6 +155,9 @@ final class OptionValidator {
         rejectIf(
                 !mode.equals("periodic") && !mode.equals("revision"),
                 "unknown auto-compaction-mode " + GoStrings.quote(mode));
+        rejectIf(
+                values.duration("auto-compaction-min-retention").toSeconds() < 1,
+                "--auto-compaction-min-retention must be at least 1s; to turn compaction off, use --auto-maintenance=false");
     }
 
     private void checkGates() {

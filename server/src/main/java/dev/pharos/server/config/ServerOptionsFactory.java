@@ -189,8 +189,12 @@ final class ServerOptionsFactory {
                 values.isTrue("unsafe-no-fsync") ? StorageOptions.Durability.UNSAFE : StorageOptions.Durability.SYNCED,
                 positive(values.intValue("max-wals"), Integer.MAX_VALUE),
                 new CompactionOptions(
-                        CompactionOptions.retention(
-                                values.text("auto-compaction-mode"), values.text("auto-compaction-retention")),
+                        values.isSet("auto-compaction-retention")
+                                ? CompactionOptions.retention(
+                                        values.text("auto-compaction-mode"), values.text("auto-compaction-retention"))
+                                : new CompactionOptions.Retention.WhatFits(
+                                        values.duration("auto-compaction-min-retention")),
+                        values.isTrue("auto-maintenance"),
                         positive(values.intValue("compaction-batch-limit"), 1000),
                         values.duration("compaction-sleep-interval", Duration.ofMillis(10))),
                 values.duration("corrupt-check-time"),

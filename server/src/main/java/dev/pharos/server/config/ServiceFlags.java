@@ -89,7 +89,17 @@ final class ServiceFlags {
                                 "auto-compaction-retention",
                                 TEXT,
                                 "0",
-                                "Duration, hours or revisions to keep; 0 turns compaction off."),
+                                "Duration, hours or revisions to keep; 0 keeps all. If not set, what fits is kept."),
+                        flag(
+                                "auto-compaction-min-retention",
+                                DURATION,
+                                "1h0m0s",
+                                "History that is kept even if room is short."),
+                        flag(
+                                "auto-maintenance",
+                                BOOL,
+                                "true",
+                                "Compact when room is short, and end the alarm NOSPACE when there is room."),
                         flag("compaction-batch-limit", INT, "0", "Revisions removed in one step of a compaction."),
                         flag("compaction-sleep-interval", DURATION, "0s", "Pause between two steps."),
                         flag("unsafe-no-fsync", BOOL, "false", "Don't wait for the disk; data may be lost."),

@@ -69,7 +69,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final LeaseService leases;
     private final FollowerService followers;
 
-    private final long quotaBytes;
+    private final QuotaEnforcer quota;
     private final WatchHub hub;
     private final List<ServerServiceDefinition> definitions;
 
@@ -78,7 +78,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         WorkerPools pools = context.pools();
         ServerOptions options = componentOptions.options();
         int maxRequestBytes = options.service().limits().maxRequestBytes();
-        QuotaEnforcer quota = new QuotaEnforcer(
+        this.quota = new QuotaEnforcer(
                 member,
                 options.storage().quotaBytes().orElse(0),
                 componentOptions.memory().keyBytes());
@@ -103,7 +103,6 @@ public final class GrpcServiceSet implements AutoCloseable {
         LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
         this.leaseOperations = leases;
         this.leases = new LeaseService(leases);
-        this.quotaBytes = quota.quotaBytes();
         this.hub = hub;
         this.cluster = new ClusterOperations(
                 member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
@@ -190,8 +189,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         return leaseOperations;
     }
 
-    public long quotaBytes() {
-        return quotaBytes;
+    public QuotaEnforcer quota() {
+        return quota;
     }
 
     public ClusterOperations cluster() {

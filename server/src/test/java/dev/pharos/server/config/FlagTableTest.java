@@ -80,7 +80,9 @@ class FlagTableTest {
         assertThat(TABLE.current().keySet())
                 .filteredOn(name -> !etcdFlags.contains(name))
                 .containsExactlyInAnyOrder(
+                        "auto-compaction-min-retention",
                         "auto-join",
+                        "auto-maintenance",
                         "discovery-password-file",
                         "port-offset",
                         "enable-console",

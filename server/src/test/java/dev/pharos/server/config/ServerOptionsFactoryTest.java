@@ -39,7 +39,8 @@ class ServerOptionsFactoryTest {
         assertThat(TestConfigReader.options("--max-wals=0").storage().maxLogFiles())
                 .isEqualTo(Integer.MAX_VALUE);
         assertThat(options.storage().compaction())
-                .isEqualTo(new CompactionOptions(new Retention.Everything(), 1000, Duration.ofMillis(10)));
+                .isEqualTo(new CompactionOptions(
+                        new Retention.WhatFits(Duration.ofHours(1)), true, 1000, Duration.ofMillis(10)));
         assertThat(options.service().watchProgressInterval()).hasMinutes(10);
         assertThat(options.service().limits())
                 .isEqualTo(new ServiceOptions.RequestLimits(128, 1572864, 4294967295L, Integer.MAX_VALUE));
@@ -122,7 +123,9 @@ class ServerOptionsFactoryTest {
         assertThat(retention("--auto-compaction-retention=5m")).isEqualTo(new Retention.Period(Duration.ofMinutes(5)));
         assertThat(retention("--auto-compaction-mode=revision", "--auto-compaction-retention=100"))
                 .isEqualTo(new Retention.Revisions(100));
-        assertThat(retention("--auto-compaction-mode=revision")).isEqualTo(new Retention.Everything());
+        assertThat(retention("--auto-compaction-retention=0")).isEqualTo(new Retention.Everything());
+        assertThat(retention("--auto-compaction-min-retention=5m"))
+                .isEqualTo(new Retention.WhatFits(Duration.ofMinutes(5)));
     }
 
     private static Retention retention(String... arguments) {

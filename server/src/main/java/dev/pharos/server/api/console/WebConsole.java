@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console;
 
+import dev.pharos.server.api.console.cluster.ClusterMonitor;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.cluster.peer.client.PeerClient;
@@ -42,14 +43,13 @@ public final class WebConsole implements AutoCloseable {
     }
 
     /**
-     * Starts to observe the member, which must have applied its log.
+     * Starts to serve. The {@link #monitor} must have been started.
      *
      * @param services the member's gRPC services, for logins
      * @param gateway for changes; without it, the console only shows
      * @return the handler for the paths under {@code /ui} and {@code /sd}
      */
     public RequestHandler start(Channel services, Optional<JsonGateway> gateway) {
-        context.sources().cluster().start();
         ConsoleSessions sessions = new ConsoleSessions(context.sources().member(), context.authenticator(), services);
         return new ConsoleRouter(sessions, responder, gateway);
     }
@@ -62,6 +62,10 @@ public final class WebConsole implements AutoCloseable {
         RequestHandler reporter = context.sources().cluster().reporter();
         return exchange ->
                 (exchange.head().path().equals(PeerClient.REPORT_PATH) ? reporter : peerApi).handle(exchange);
+    }
+
+    public ClusterMonitor monitor() {
+        return context.sources().cluster();
     }
 
     /** Ends the streams of all browsers, and refuses new ones. */

@@ -3,6 +3,7 @@ package dev.pharos.server.process.telemetry;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.ApplyListener;
 import dev.pharos.kvstore.apply.CommandKind;
+import dev.pharos.server.observation.log.LogEntry;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.RequestMetrics.Times;
 import dev.pharos.server.observation.metrics.ServerInfoMetrics.Alarm;
@@ -15,13 +16,15 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Records metrics of applied requests and logs slow ones. Owned by the apply thread. */
+/** Records metrics of applied requests and logs slow ones and alarms. Owned by the apply thread. */
 public final class ApplyMetricsRecorder implements ApplyListener {
     private final ServerMetrics metrics;
     private final ServerLog log;
     private final long slowNanos;
     private final Map<CommandKind, Times> times = new EnumMap<>(CommandKind.class);
+    private @Nullable Alarm lastRaised;
 
     public ApplyMetricsRecorder(ServerMetrics metrics, ServerLog log, Duration slowThreshold) {
         this.metrics = metrics;
@@ -78,9 +81,26 @@ public final class ApplyMetricsRecorder implements ApplyListener {
         Alarm alarm = new Alarm(request.getMemberID(), request.getAlarm().name());
         if (request.getAction() == AlarmAction.ACTIVATE) {
             metrics.serverInfo().alarmRaised(alarm);
+            // Each of many writes may have proposed it.
+            if (!alarm.equals(lastRaised)) {
+                lastRaised = alarm;
+                describe(log.warn("alarm raised"), request)
+                        .with(
+                                "effect",
+                                request.getAlarm() == AlarmType.NOSPACE
+                                        ? "puts and new leases are refused until there is room; see \"The alarm NOSPACE\" in the guide to operations"
+                                        : "requests for keys are refused until the alarm is disarmed")
+                        .write();
+            }
         } else if (request.getAction() == AlarmAction.DEACTIVATE) {
             metrics.serverInfo().alarmCleared(alarm);
+            lastRaised = null;
+            describe(log.info("alarm disarmed"), request).write();
         }
+    }
+
+    private static LogEntry describe(LogEntry entry, AlarmRequest request) {
+        return entry.with("alarm", request.getAlarm().name()).with("from", Long.toHexString(request.getMemberID()));
     }
 
     @Override

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Observes the cluster for the console. It samples this member once a second, and asks the others for their reports
- * only while somebody wants them. Thread-safe.
+ * Observes the cluster for the console, and keeps the times of revisions for automatic compaction. It samples this
+ * member once a second, and asks the others for their reports only while somebody wants them. Thread-safe.
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ClusterMonitor.class.getName());
@@ -75,21 +75,26 @@ public final class ClusterMonitor implements AutoCloseable {
         this.timeline = new RevisionTimeline(timelineFile);
     }
 
-    /** Starts to sample. Call it when the member has applied its log, or old revisions get the time of the start. */
-    public void start() {
+    /**
+     * Starts to sample. Call it when the member has applied its log, or old revisions get the time of the start.
+     *
+     * @param afterSample runs after each sample, never twice at a time
+     */
+    public void start(Runnable afterSample) {
         timeline.load(member.store().revision());
-        sample();
-        Future<?> unused = thread.scheduleWithFixedDelay(this::sample, 1, 1, TimeUnit.SECONDS);
+        sample(afterSample);
+        Future<?> unused = thread.scheduleWithFixedDelay(() -> sample(afterSample), 1, 1, TimeUnit.SECONDS);
     }
 
-    private void sample() {
+    private void sample(Runnable afterSample) {
         try {
             ClusterSnapshot current = current();
             remember(current);
             timeline.sample(member.store().revision(), current.sinceMillis());
             reporter.sample();
+            afterSample.run();
         } catch (RuntimeException failure) {
-            LOG.log(System.Logger.Level.WARNING, "the console has missed a sample of this member", failure);
+            LOG.log(System.Logger.Level.WARNING, "a periodic check of this member has failed", failure);
         }
     }
 

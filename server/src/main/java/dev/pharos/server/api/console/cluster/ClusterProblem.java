@@ -81,8 +81,8 @@ public record ClusterProblem(String code, boolean isCritical, Map<String, Object
         if (lag > MAX_LAG) {
             problems.add(new ClusterProblem("member-lags", false, Map.of("member", name, "entries", lag)));
         }
-        if (storage.quota() > 0 && storage.size() > MAX_QUOTA_SHARE * storage.quota()) {
-            long percent = 100 * storage.size() / storage.quota();
+        if (storage.quota() > 0 && storage.sizeInUse() > MAX_QUOTA_SHARE * storage.quota()) {
+            long percent = 100 * storage.sizeInUse() / storage.quota();
             problems.add(new ClusterProblem("quota-nearly-full", false, Map.of("member", name, "percent", percent)));
         }
         if (storage.diskFree() < Math.min(MIN_DISK_FREE_BYTES, storage.diskTotal() / 4)) {

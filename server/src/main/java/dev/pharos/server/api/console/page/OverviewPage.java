@@ -43,6 +43,10 @@ final class OverviewPage {
         page.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
         return page.json
                 .with("keys", request.keys().count(KeyRange.all()))
+                .with(
+                        "oldestTime",
+                        request.timeOf(
+                                Math.max(2, request.sources().member().store().compactRevision())))
                 .with("events", page.events())
                 .with(
                         "problems",

@@ -288,6 +288,7 @@ export default {
   'Members': '成员',
   'Client URL': '客户端 URL',
   'Entries behind': '落后条数',
+  'history since': '历史记录始于',
   'Store / quota': '存储 / 配额',
   'Disk free': '磁盘剩余',
   '{p99} (median {median})': '{p99}（中位数 {median}）',

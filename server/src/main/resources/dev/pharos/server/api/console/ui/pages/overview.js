@@ -4,7 +4,7 @@ import { linkTo } from '../route.js';
 import { formatMicros, formatNumber, formatSize, t } from '../text.js';
 import { html } from '../view.js';
 
-const freeSpace = status => `etcdctl compact ${status.revision} && etcdctl defrag --cluster`;
+const freeSpace = status => `etcdctl compact ${status.revision} --physical`;
 
 /** For each code of the server: what is wrong, the next step, and a command or a link for it. */
 const PROBLEMS = {
@@ -128,7 +128,8 @@ function Figures({ data }) {
       note=${data.members && tolerance(data.toleratedFailures)} />
     <${Figure} label=${t('Services')} value=${formatNumber(data.services)} link=${linkTo('services')} />
     <${Figure} label=${t('Instances taking calls')} value=${of(data.available, data.instances)} link=${linkTo('services')} />
-    <${Figure} label=${t('Keys')} value=${formatNumber(data.keys)} link=${linkTo('keys')} />
+    <${Figure} label=${t('Keys')} value=${formatNumber(data.keys)} link=${linkTo('keys')}
+      note=${data.oldestTime && html`${t('history since')} <${Time} millis=${data.oldestTime} />`} />
   </div>`;
 }
 
@@ -139,7 +140,7 @@ function Role({ member }) {
 }
 
 function Members({ members, isPast }) {
-  const store = ({ storage }) => !storage ? '–' : html`${formatSize(storage.size)}
+  const store = ({ storage }) => !storage ? '–' : html`${formatSize(storage.sizeInUse)}
     ${storage.quota > 0 && html` <span class="muted">/ ${formatSize(storage.quota)}</span>`}`;
   return html`<${Card} title=${t('Members')}>
     <${Table} rows=${members} keyOf=${member => member.id} classOf=${member => (member.isReachable ? '' : 'bad')} columns=${[

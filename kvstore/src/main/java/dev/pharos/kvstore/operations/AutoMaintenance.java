@@ -1,0 +1,117 @@
+package dev.pharos.kvstore.operations;
+
+import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
+import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/**
+ * Does what an operator of etcd does when the quota or the memory runs short: compacts the oldest history, lowers
+ * {@code dbSize}, and disarms this member's alarm NOSPACE once there is room.
+ *
+ * <p>Every member does this for itself, not only the leader: quotas and heaps may differ, and the leader may be etcd.
+ * It proposes only what clients could, so all members stay equal. Not thread-safe.
+ */
+public final class AutoMaintenance {
+    private static final System.Logger LOG = System.getLogger(AutoMaintenance.class.getName());
+
+    /** The rest is for the writes that come before they may be compacted. */
+    private static final double COMPACT_ABOVE = 0.7;
+
+    private static final double COMPACT_DOWN_TO = 0.6;
+
+    /** The size of a revision is unknown, so each step removes a part of them, and the next one looks again. */
+    private static final int STEPS = 16;
+
+    private static final double DISARM_BELOW = 0.9;
+
+    /** A store that fills again at once shouldn't flap, and scripts that raise the alarm expect to find it. */
+    private static final long DISARM_AFTER_NANOS = Duration.ofSeconds(15).toNanos();
+
+    private final MemberContext member;
+    private final QuotaEnforcer quota;
+    private final Optional<History> history;
+
+    private CompletableFuture<?> proposal = CompletableFuture.completedFuture(null);
+    private boolean isShortOfRoom;
+    private long nextCompactionNanos;
+    private long disarmNanos;
+
+    /**
+     * What may be compacted.
+     *
+     * @param minRetention how long each revision is kept at least
+     * @param oldRevision returns the revision that was current that long ago, or 0 if it isn't known
+     */
+    public record History(Duration minRetention, LongSupplier oldRevision) {}
+
+    /** @param history empty if something else compacts, or nothing should */
+    public AutoMaintenance(MemberContext member, QuotaEnforcer quota, Optional<History> history, long nowNanos) {
+        this.member = member;
+        this.quota = quota;
+        this.history = history;
+        this.nextCompactionNanos = nowNanos;
+        this.disarmNanos = nowNanos + DISARM_AFTER_NANOS;
+    }
+
+    /** Takes the next step, unless the last one is still under way. Call it about once a second. */
+    public void check(long nowNanos) {
+        MvccStore store = member.store();
+        double usage = quota.usage();
+        if (!quota.hasRaisedAlarm() || usage >= DISARM_BELOW) {
+            disarmNanos = nowNanos + DISARM_AFTER_NANOS;
+        }
+        if (quota.quotaBytes() > 0 && store.fileBytes() > COMPACT_ABOVE * quota.quotaBytes()) {
+            store.defragment();
+        }
+        if (!proposal.isDone() || member.status().leader() == 0) {
+            return;
+        }
+        isShortOfRoom = usage > (isShortOfRoom ? COMPACT_DOWN_TO : COMPACT_ABOVE);
+        if (nowNanos - disarmNanos >= 0) {
+            start("disarming the alarm NOSPACE", quota.propose(AlarmAction.DEACTIVATE));
+        } else if (isShortOfRoom && store.hasDeadKeys() && quota.hasRaisedAlarm()) {
+            // They leave the memory with the next entry, and clients can write none.
+            start("freeing the memory of deleted keys", quota.propose(AlarmAction.GET));
+        } else if (isShortOfRoom && !store.isCompacting() && nowNanos - nextCompactionNanos >= 0) {
+            history.ifPresent(limit -> compact(limit, nowNanos));
+        }
+    }
+
+    private void compact(History limit, long nowNanos) {
+        MvccStore store = member.store();
+        long from = Math.max(1, store.compactRevision());
+        long old = limit.oldRevision().getAsLong();
+        if (old <= from) {
+            return;
+        }
+        long revision = Math.min(old, from + Math.max(1, (store.revision() - from) / STEPS));
+        if (revision == old) {
+            nextCompactionNanos = nowNanos + limit.minRetention().toNanos() / STEPS;
+        }
+        LOG.log(
+                Level.INFO,
+                "compacting the history before revision " + revision + " to make room: " + quota.describeUsage());
+        CompactionRequest.Builder request = CompactionRequest.newBuilder().setRevision(revision);
+        start(
+                "the compaction",
+                member.proposer().propose(InternalRaftRequest.newBuilder().setCompaction(request)));
+    }
+
+    private void start(String what, CompletionStage<?> step) {
+        proposal = step.toCompletableFuture().whenComplete((done, failure) -> {
+            // Another member may have compacted first.
+            if (failure != null && !KvOperations.errorOf(failure).equals(Optional.of(EtcdError.COMPACTED))) {
+                LOG.log(Level.WARNING, what + " has failed, and will be tried again: " + CompletionCause.of(failure));
+            }
+        });
+    }
+}

@@ -1,0 +1,64 @@
+package dev.pharos.kvstore.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.wire.internal.budget.Tenant;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+final class SpaceReserveTest {
+    private static final long PERCENT = 1 << 20;
+    private static final Tenant REPORTS = new Tenant(Tenant.Kind.USER, "reports");
+    private static final Tenant ROOT = new Tenant(Tenant.Kind.USER, "root");
+
+    private final AtomicLong clock = new AtomicLong();
+    private final SpaceReserve reserve = new SpaceReserve(100 * PERCENT, clock::get);
+    private long used = 50 * PERCENT;
+
+    private void write(Tenant tenant, String key, long bytes) {
+        reserve.charge(tenant, ByteString.copyFromUtf8(key), bytes, used, true);
+        used += bytes;
+    }
+
+    private RequestRejectedException flood(Tenant tenant, String keyFormat) {
+        try {
+            for (int i = 0; i < 1000; i++) {
+                write(tenant, keyFormat.formatted(i), PERCENT / 10);
+            }
+            throw new AssertionError("nothing was refused");
+        } catch (RequestRejectedException refused) {
+            return refused;
+        }
+    }
+
+    @Test
+    void a_user_gains_nothing_by_changing_folders() {
+        assertThat(flood(REPORTS, "folder%d/key").advice()).contains("user \"reports\" has lately written");
+        assertThat(used / PERCENT).isEqualTo(84);
+    }
+
+    @Test
+    void each_flood_leaves_a_third_of_the_room() {
+        assertThat(flood(ROOT, "jobs/%d").advice()).contains("user \"root\" in jobs/");
+        flood(ROOT, "logs/%d");
+        assertThat(used / PERCENT).isEqualTo(94);
+        flood(REPORTS, "%d");
+        assertThat(used / PERCENT).isEqualTo(98);
+
+        write(ROOT, "discovery/orders/instances/one", 1000);
+    }
+
+    @Test
+    void a_flood_is_forgotten_after_some_hours() {
+        flood(REPORTS, "%d");
+        assertThatThrownBy(() -> write(REPORTS, "one", PERCENT)).isInstanceOf(RequestRejectedException.class);
+
+        clock.addAndGet(TimeUnit.HOURS.toNanos(2));
+
+        write(REPORTS, "one", PERCENT);
+    }
+}

@@ -1,0 +1,204 @@
+package dev.pharos.server;
+
+import static dev.pharos.kvstore.validation.TestRequests.put;
+import static dev.pharos.server.LocalClusterClient.errorOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.kvstore.mvcc.MvccStore;
+import dev.pharos.kvstore.operations.AutoMaintenance;
+import dev.pharos.kvstore.operations.AutoMaintenance.History;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.QuotaEnforcer;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
+import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Most tests turn the member's own maintenance off, and run it on a clock of their own. */
+final class AutoMaintenanceTest {
+    private static final String FULL = "database space exceeded";
+    private static final String FINE = "no error";
+    private static final int QUOTA = 1 << 20;
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @TempDir
+    private Path home;
+
+    private LocalCluster cluster;
+    private LocalClusterClient client;
+    private MemberContext member;
+    private MvccStore store;
+    private AutoMaintenance maintenance;
+
+    /** The revision at each time of the test's clock. */
+    private final NavigableMap<Long, Long> revisions = new TreeMap<>();
+
+    private long nowNanos;
+
+    private void start(int members, String... flags) throws InterruptedException {
+        cluster = LocalCluster.start(home, members, flags);
+        client = new LocalClusterClient(cluster);
+        member = cluster.server().member();
+        store = member.store();
+    }
+
+    private void startWithOwnClock(long heapShareBytes) throws InterruptedException {
+        start(1, "--quota-backend-bytes=" + QUOTA, "--auto-maintenance=false", "--unsafe-no-fsync");
+        revisions.put(Long.MIN_VALUE, 0L);
+        maintenance = new AutoMaintenance(
+                member,
+                new QuotaEnforcer(member, QUOTA, heapShareBytes),
+                Optional.of(new History(HOUR, this::revisionOfAnHourAgo)),
+                nowNanos);
+    }
+
+    private long revisionOfAnHourAgo() {
+        return revisions.floorEntry(nowNanos - HOUR.toNanos()).getValue();
+    }
+
+    /** Lets time pass, and waits for what the maintenance then does. */
+    private void pass(Duration time) {
+        revisions.put(nowNanos, store.revision());
+        nowNanos += time.toNanos();
+        maintenance.check(nowNanos);
+        alarms();
+        Await.until(() -> !store.isCompacting());
+    }
+
+    /** This goes through the log, behind the maintenance's proposal. */
+    private int alarms() {
+        return client.maintenance().alarm(AlarmRequest.getDefaultInstance()).getAlarmsCount();
+    }
+
+    private String write(String key, int bytes) {
+        return errorOf(() -> client.kv().put(put(key, "v".repeat(bytes))));
+    }
+
+    private String fill(String key, int bytes) {
+        String error = FINE;
+        while (error.equals(FINE)) {
+            error = write(key, bytes);
+        }
+        return error;
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    @Test
+    void history_uses_the_free_room_and_never_stops_a_write() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE);
+        for (int day = 0; day < 400; day++) {
+            assertThat(write("instance", 10_000)).isEqualTo(FINE);
+            pass(Duration.ofDays(1));
+
+            assertThat(store.usedBytes()).isBetween(Math.min(day * 10_000L, QUOTA * 55L / 100), QUOTA * 72L / 100);
+        }
+        assertThat(store.fileBytes()).isLessThan(QUOTA * 72L / 100);
+    }
+
+    @Test
+    void deleted_keys_are_compacted_when_their_memory_runs_short() throws InterruptedException {
+        long heapShare = 100_000;
+        startWithOwnClock(heapShare);
+        for (int hour = 0; hour < 500; hour++) {
+            PutRequest lock = put(Integer.toString(hour).repeat(100), "");
+            client.kv().put(lock);
+            client.kv()
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(lock.getKey())
+                            .build());
+            pass(HOUR);
+
+            assertThat(store.indexBytes()).isLessThan(heapShare);
+        }
+        assertThat(store.compactRevision()).isPositive();
+    }
+
+    @Test
+    void a_flood_stays_for_an_hour_and_then_its_alarm_ends() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE);
+        assertThat(fill("flood", 20_000)).contains(FULL);
+        for (int minute = 1; minute < 60; minute++) {
+            pass(Duration.ofMinutes(1));
+        }
+        assertThat(store.compactRevision()).isNotPositive();
+        assertThat(alarms()).isOne();
+
+        pass(Duration.ofMinutes(1));
+        for (int second = 0; second < 30; second++) {
+            pass(Duration.ofSeconds(1));
+        }
+
+        assertThat(alarms()).isZero();
+        assertThat(write("next", 20_000)).isEqualTo(FINE);
+    }
+
+    @Test
+    void nobody_has_to_defragment() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE);
+        for (int round = 0; round < 3; round++) {
+            assertThat(write("large", QUOTA / 3)).isEqualTo(FINE);
+            assertThat(write("large", round == 0 ? QUOTA / 2 : 1)).isEqualTo(FINE);
+            assertThat(write("large", 1)).isEqualTo(FINE);
+            client.kv()
+                    .compact(CompactionRequest.newBuilder()
+                            .setRevision(store.revision())
+                            .setPhysical(true)
+                            .build());
+        }
+    }
+
+    @Test
+    void a_flood_is_refused_first_and_others_go_on() throws InterruptedException {
+        start(1, "--quota-backend-bytes=16777216", "--unsafe-no-fsync");
+        LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
+        client.leases().leaseGrant(lease);
+
+        assertThat(fill("jobs/1", 40_000)).contains(FULL);
+        assertThat(write("jobs/2", 40_000)).contains(FULL);
+        assertThat(fill("reports/1", 40_000)).contains(FULL);
+
+        assertThat(alarms()).isZero();
+        client.leases().leaseGrant(lease);
+        for (int i = 0; i < 100; i++) {
+            assertThat(write("discovery/orders/instances/" + i, 300)).isEqualTo(FINE);
+        }
+    }
+
+    @Test
+    void a_client_that_has_the_store_to_itself_raises_the_alarm() throws InterruptedException {
+        start(1, "--quota-backend-bytes=16777216", "--unsafe-no-fsync");
+
+        assertThat(fill("jobs/1", 400_000)).contains(FULL);
+
+        assertThat(alarms()).isOne();
+    }
+
+    @Test
+    @Tag("long")
+    void three_members_recover_from_a_flood_by_themselves() throws InterruptedException {
+        start(3, "--quota-backend-bytes=" + QUOTA, "--auto-compaction-min-retention=2s", "--enable-console=false");
+        assertThat(fill("flood", 100_000)).contains(FULL);
+
+        Await.until("the alarm has ended", () -> alarms() == 0);
+
+        assertThat(write("next", 100_000)).isEqualTo(FINE);
+        assertThat(store.usedBytes()).isGreaterThan(QUOTA / 2);
+    }
+}
