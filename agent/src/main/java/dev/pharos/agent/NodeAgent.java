@@ -11,6 +11,7 @@ import dev.pharos.agent.dns.SkyDnsZone;
 import dev.pharos.agent.http.AgentApi;
 import dev.pharos.agent.link.ImportLink;
 import dev.pharos.agent.proxy.EtcdProxy;
+import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
@@ -55,6 +56,7 @@ final class NodeAgent {
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("timer", true));
 
     private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_");
+    private final FailingInstances failing = new FailingInstances();
     private final AgentLifecycle parts = new AgentLifecycle();
 
     private NodeAgent(AgentOptions options) {
@@ -85,7 +87,8 @@ final class NodeAgent {
         ServiceIndex index = sites.local();
         startLinks(imports, client);
         List<DnsZone> zones = new ArrayList<>();
-        options.domains.forEach(domain -> zones.add(new ServiceZone(domain, sites, options.dns())));
+        options.domains.forEach(
+                domain -> zones.add(new ServiceZone(domain, sites, options.dns(), failing::reasonAgainst)));
         zones.addAll(openSkyDns(client, index));
         InetAddress ownAddress = dnsAddress
                 .map(InetSocketAddress::getAddress)
@@ -102,9 +105,9 @@ final class NodeAgent {
                 Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
         own(background::shutdownNow);
         ServiceDefinitionFolder files = own(new ServiceDefinitionFolder(
-                options.servicesDir, defaults(host, Commands.ALLOWED), discovery, background));
-        ServiceDefinitionFolder saved =
-                own(new ServiceDefinitionFolder(savedDir(), defaults(host, Commands.REFUSED), discovery, background));
+                options.servicesDir, defaults(host, Commands.ALLOWED), discovery, failing, background));
+        ServiceDefinitionFolder saved = own(new ServiceDefinitionFolder(
+                savedDir(), defaults(host, Commands.REFUSED), discovery, failing, background));
         saved.scan();
 
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));

@@ -357,4 +357,22 @@ final class ProxySecurityTest {
                     () -> assertThat(agent.call("GET", "/health", "").body()).isEqualTo("ok\n"));
         }
     }
+
+    @Test
+    void an_agent_that_may_not_read_a_followed_prefix_is_not_healthy() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        Path password = Files.writeString(folder.resolve("password"), "secret");
+        try (LocalCluster cluster = startCluster();
+                RawClient direct = RawClient.connect(cluster.endpoint());
+                AgentLifecycle running = new AgentLifecycle()) {
+            direct.enableAuth();
+            direct.as("root").addUser("agent", "discovery");
+
+            running.own(
+                    agent.start(cluster.endpoint(), "--user=agent", "--password-file=" + password, "--follow=config/"));
+
+            TestAgent.await(() -> assertThat(agent.call("GET", "/health", "").body())
+                    .contains("refuses --follow", "config/", "permission denied"));
+        }
+    }
 }

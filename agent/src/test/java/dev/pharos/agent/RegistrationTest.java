@@ -1,16 +1,21 @@
 package dev.pharos.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
+import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -162,6 +167,49 @@ class RegistrationTest {
             agent.awaitAnswer("steady.service.pharos", Type.SRV, "1 100 1 7f000001.addr.dc1.pharos.");
         } finally {
             process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void a_refusal_shows_everywhere_and_the_own_check_still_counts() throws Exception {
+        TestAgent agent = TestAgent.in(folder);
+        ServerSocket program = program();
+        try (program;
+                LocalCluster small = LocalCluster.start(folder.resolve("small"), "--quota-backend-bytes=200000");
+                Client direct = Client.connect(small.endpoint())) {
+            AgentLifecycle running = agent.start(small.endpoint());
+            try (running) {
+                agent.define(
+                        "orders.yaml",
+                        "{port: %1$d, checks: [{tcp: '127.0.0.1:%1$d', interval: 100ms}]}"
+                                .formatted(program.getLocalPort()));
+                agent.awaitAnswer("orders.service.pharos", Type.A, "127.0.0.1");
+                assertThatThrownBy(() -> direct.kv().put("flood", "x".repeat(200_000)))
+                        .hasMessageContaining("space exceeded");
+
+                program.close();
+
+                agent.awaitAnswer("orders.service.pharos", Type.A, "NXDOMAIN");
+                assertThat(agent.lookUp("why.orders.service.pharos", Type.TXT).toString())
+                        .contains("this agent's check");
+                TestAgent.await(() ->
+                        assertThat(agent.call("GET", "/health", "").body()).contains("orders", "space exceeded"));
+                assertThat(agent.call("GET", "/v1/services", "").body()).contains("\"refused\"", "space exceeded");
+                assertThat(agent.call("GET", "/metrics", "").body()).contains("\npharos_agent_refusals 1");
+
+                Futures.await(direct.rpc()
+                        .maintenance()
+                        .alarm(
+                                AlarmRequest.newBuilder()
+                                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                                        .setAlarm(AlarmType.NOSPACE)
+                                        .setMemberID(small.server().memberId())
+                                        .build(),
+                                Duration.ofMinutes(1)));
+                TestAgent.await(
+                        () -> assertThat(agent.call("GET", "/health", "").statusCode())
+                                .isEqualTo(200));
+            }
         }
     }
 }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,6 +61,7 @@ public final class ServiceZone implements DnsZone {
     private final Name origin;
     private final DnsOptions options;
     private final SiteIndexes sites;
+    private final Function<ServiceInstance, String> ownChecks;
 
     /**
      * The site that a question is about.
@@ -76,7 +78,10 @@ public final class ServiceZone implements DnsZone {
     /** A question for instances. A port's name counts only for instances that have it; for others it is a filter. */
     private record Selection(Service service, List<String> filter, String portOrFilter) {}
 
-    public ServiceZone(Name origin, SiteIndexes sites, DnsOptions options) {
+    /** @param ownChecks returns why this machine's checks rule an instance out, or an empty text */
+    public ServiceZone(
+            Name origin, SiteIndexes sites, DnsOptions options, Function<ServiceInstance, String> ownChecks) {
+        this.ownChecks = ownChecks;
         this.origin = origin;
         this.sites = sites;
         this.options = options;
@@ -220,6 +225,10 @@ public final class ServiceZone implements DnsZone {
         ServiceInstance registered = instance.registered();
         if (!registered.isAvailable()) {
             return registered.unavailableReason();
+        }
+        String failure = ownChecks.apply(registered);
+        if (!failure.isEmpty()) {
+            return failure;
         }
         if (options.isOnlyPassing() && registered.status() != InstanceStatus.UP) {
             return registered.status().text();

@@ -17,6 +17,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +70,10 @@ public final class AgentApi implements AutoCloseable {
         this.sources = sources;
         sources.metrics()
                 .add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
+                .add(
+                        "refusals",
+                        "Registrations and reads that the cluster refuses.",
+                        () -> refusals().size())
                 .add(
                         "definitions_with_problems",
                         "Service definitions that are invalid, or can't be registered.",
@@ -139,9 +145,10 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private Reply health() {
-        Optional<String> refusal = sources.index().followed().refusal();
-        if (refusal.isPresent()) {
-            return Reply.text(503, "the registry refuses the agent: " + refusal.get());
+        List<String> refusals = refusals();
+        if (!refusals.isEmpty()) {
+            String others = refusals.size() > 1 ? " (and " + (refusals.size() - 1) + " more)" : "";
+            return Reply.text(503, refusals.get(0) + others);
         }
         Duration age = sources.index().age();
         if (age.equals(DnsZone.NEVER_FILLED)) {
@@ -152,15 +159,31 @@ public final class AgentApi implements AutoCloseable {
                 : Reply.text(200, "ok");
     }
 
+    /** Returns what the cluster refuses this agent: to read the registry, to register, or to follow a prefix. */
+    private List<String> refusals() {
+        List<String> refusals = new ArrayList<>();
+        sources.index()
+                .followed()
+                .refusal()
+                .ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
+        statuses()
+                .filter(status -> status.state().equals("refused"))
+                .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
+        sources.proxy().ifPresent(proxy -> refusals.addAll(proxy.refusals()));
+        return refusals;
+    }
+
+    private Stream<ServiceDefinitionFolder.Status> statuses() {
+        return Stream.concat(sources.files().statuses().stream(), sources.saved().statuses().stream());
+    }
+
     private double registryAgeSeconds() {
         Duration age = sources.index().age();
         return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
     }
 
     private double troubledDefinitions() {
-        return (double) Stream.concat(sources.files().statuses().stream(), sources.saved().statuses().stream())
-                .filter(status -> !status.problem().isEmpty())
-                .count();
+        return (double) statuses().filter(status -> !status.problem().isEmpty()).count();
     }
 
     private Reply metrics() {

@@ -216,6 +216,11 @@ public final class EtcdProxy implements AutoCloseable {
         return CompletableFuture.supplyAsync(metrics::text, upstream.loop());
     }
 
+    /** Returns the reasons why the cluster doesn't let the agent follow prefixes. Thread-safe. */
+    public List<String> refusals() {
+        return views.refusals();
+    }
+
     @Override
     public void close() {
         if (members != null) {

@@ -27,6 +27,7 @@ final class RegisteredProgram {
     private static final System.Logger LOG = System.getLogger(RegisteredProgram.class.getName());
 
     private final DiscoveryClient discovery;
+    private final FailingInstances failing;
 
     /** Guarded by {@code this}, like the fields below. */
     private ServiceDefinition definition;
@@ -39,9 +40,10 @@ final class RegisteredProgram {
 
     private boolean areChecksTrusted;
 
-    RegisteredProgram(ServiceDefinition definition, DiscoveryClient discovery) {
+    RegisteredProgram(ServiceDefinition definition, DiscoveryClient discovery, FailingInstances failing) {
         this.definition = definition;
         this.discovery = discovery;
+        this.failing = failing;
     }
 
     synchronized String instanceName() {
@@ -92,16 +94,21 @@ final class RegisteredProgram {
         }
         if (registration == null) {
             registration = discovery.register(request.withStatus(status).withAttributes(attributes));
-            return;
+        } else {
+            update(registration, status, attributes);
         }
-        ServiceInstance next = registration
-                .instance()
+        failing.set(registration.instance(), reason);
+    }
+
+    private void update(Registration current, InstanceStatus status, InstanceAttributes attributes) {
+        RegistrationRequest request = definition.request();
+        ServiceInstance next = current.instance()
                 .withAddress(request.host().orElseThrow(), request.ports())
                 .withWeight(request.weight())
                 .withStatus(status)
                 .withAttributes(attributes);
-        if (!next.equals(registration.instance())) {
-            registration.update(before -> next);
+        if (!next.equals(current.instance())) {
+            current.update(before -> next);
         }
     }
 
@@ -127,6 +134,7 @@ final class RegisteredProgram {
         stop();
         Registration current = registration;
         if (current != null) {
+            failing.remove(current.instance());
             current.setStatus(InstanceStatus.DRAINING);
             background.execute(current::close);
         }

@@ -42,6 +42,7 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
     private final Path folder;
     private final ServiceDefinition.Defaults defaults;
     private final DiscoveryClient discovery;
+    private final FailingInstances failing;
     private final Executor background;
 
     /** By the names of their files. Guarded by {@code this}, like the fields below. */
@@ -71,10 +72,15 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
      * @param background deregisters instances, which blocks
      */
     public ServiceDefinitionFolder(
-            Path folder, ServiceDefinition.Defaults defaults, DiscoveryClient discovery, Executor background) {
+            Path folder,
+            ServiceDefinition.Defaults defaults,
+            DiscoveryClient discovery,
+            FailingInstances failing,
+            Executor background) {
         this.folder = folder;
         this.defaults = defaults;
         this.discovery = discovery;
+        this.failing = failing;
         this.background = background;
     }
 
@@ -149,8 +155,8 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
             }
         });
         before.ifPresent(this::release);
-        RegisteredProgram program =
-                Objects.requireNonNullElseGet(released.remove(instance), () -> new RegisteredProgram(next, discovery));
+        RegisteredProgram program = Objects.requireNonNullElseGet(
+                released.remove(instance), () -> new RegisteredProgram(next, discovery, failing));
         program.apply(next);
         return program;
     }

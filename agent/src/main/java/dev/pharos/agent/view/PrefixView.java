@@ -6,6 +6,7 @@ import dev.pharos.client.internal.channel.RequestStream;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.internal.channel.StreamListener;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
@@ -76,6 +77,7 @@ final class PrefixView {
     private @Nullable ViewWatch watch;
     private boolean isWaitCheckScheduled;
     private String loggedProblem = "";
+    private volatile Optional<String> refusal = Optional.empty();
 
     PrefixView(Upstream upstream, Bytes prefix, long maxBytes) {
         this.upstream = upstream;
@@ -167,6 +169,11 @@ final class PrefixView {
         released.forEach(waiter -> waiter.callback().run());
     }
 
+    /** Returns why the cluster has refused the last read of the keys. Thread-safe. */
+    Optional<String> refusal() {
+        return refusal;
+    }
+
     /** Loads the keys and follows them, until the channel is closed. */
     void load() {
         RangeRequest firstPage = RangeRequest.newBuilder()
@@ -179,6 +186,12 @@ final class PrefixView {
 
     private void loadPage(RangeRequest request, SortedKeyValues loaded, long revisionBefore) {
         call(KVGrpc.getRangeMethod(), request, (page, failure) -> {
+            refusal = page == null
+                            && CompletionCause.of(failure) instanceof CallFailedException call
+                            && call.isRefusal()
+                            && !call.is(EtcdError.COMPACTED)
+                    ? Optional.of("the cluster refuses --follow " + prefix + ": " + call.getMessage())
+                    : Optional.empty();
             if (page == null) {
                 retry(String.valueOf(CompletionCause.of(failure).getMessage()));
                 return;

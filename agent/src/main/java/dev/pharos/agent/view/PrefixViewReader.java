@@ -134,6 +134,11 @@ public final class PrefixViewReader {
         return views.stream().filter(PrefixView::isLive).count();
     }
 
+    /** Returns the reasons why the cluster doesn't let the agent follow prefixes. Thread-safe. */
+    public List<String> refusals() {
+        return views.stream().flatMap(view -> view.refusal().stream()).toList();
+    }
+
     /** Called when a local client may have changed users or roles. The next reads check their permissions again. */
     public void onAuthChanged() {
         authChanges++;

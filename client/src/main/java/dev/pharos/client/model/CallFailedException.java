@@ -145,6 +145,11 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         };
     }
 
+    /** Whether a server has refused the call, and will go on until somebody changes a grant, a limit or the request. */
+    public boolean isRefusal() {
+        return !isTransient() && !isClientClosed() && code != Status.Code.CANCELLED;
+    }
+
     public Status status() {
         return code.toStatus().withDescription(text);
     }

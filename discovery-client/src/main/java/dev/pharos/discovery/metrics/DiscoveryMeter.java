@@ -20,6 +20,9 @@ public enum DiscoveryMeter {
     UNCERTAIN("registrations.uncertain", Type.GAUGE),
     /** Registrations that were lost, or possibly so, and are being restored. */
     LOST("registrations.lost", Type.GAUGE),
+    /** Registrations that the registry refuses, or whose latest change it refuses. */
+    REFUSED("registrations.refused", Type.GAUGE),
+
     /** Registrations that were restored after a loss. */
     REREGISTRATIONS("registrations.returns", Type.COUNTER);
 

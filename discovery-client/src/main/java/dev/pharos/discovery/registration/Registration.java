@@ -119,6 +119,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
                 : PersistentKey.start(session, keyBytes, value);
         this.metrics = RegistrationMetrics.start(metrics, instance.service());
         key.addListener(this::onKeyChange);
+        key.onRefusalChange(this::notifyListeners);
         this.sessionSubscription = session.addListener(new LeaseListener());
         this.monitor = isChecked
                 ? Optional.of(HealthMonitor.start(
@@ -184,6 +185,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         if (closed) {
             return RegistrationState.CLOSED;
         }
+        if (key.refusal().isPresent()) {
+            return RegistrationState.REFUSED;
+        }
         if (!isRegistered && key.state() != PersistentKeyState.PRESENT) {
             return wasRegistered ? RegistrationState.LOST : RegistrationState.PENDING;
         }
@@ -200,6 +204,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             case NO_PORT, REGISTERED -> published.problem();
             case PENDING, LOST -> isIdTaken() ? "another program has this id" : unconfirmedMessage();
             case UNCERTAIN -> "the registry at " + access.endpoints() + " does not answer";
+            case REFUSED -> "the registry refuses it: " + key.refusal().orElse("it did so until now");
             case CLOSED -> "the registration is closed";
         };
     }
@@ -238,14 +243,16 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         if (state() == RegistrationState.NO_PORT) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.NO_PORT, problem()));
         }
-        if (isIdTaken()) {
+        if (isIdTaken() && key.refusal().isEmpty()) {
             return CompletableFuture.completedFuture(new DiscoveryException(Reason.ID_TAKEN, problem()));
         }
         return access.checkWrite(keyName, CHECK_TIMEOUT)
                 .handle((done, failure) ->
                         failure != null && CompletionCause.of(failure) instanceof DiscoveryException known
                                 ? known
-                                : new DiscoveryException(Reason.REGISTRY_UNREACHABLE, unconfirmedMessage()));
+                                : new DiscoveryException(
+                                        Reason.REGISTRY_UNREACHABLE,
+                                        key.refusal().isPresent() ? problem() : unconfirmedMessage()));
     }
 
     /** Whether another program has registered the same id; this registration then waits until that one is gone. */

@@ -14,7 +14,7 @@ record RegistrationMetrics(DiscoveryMetrics metrics, String service) {
     void stateChanged(RegistrationState from, RegistrationState to) {
         meterOf(from).ifPresent(meter -> metrics.add(meter, service, -1));
         meterOf(to).ifPresent(meter -> metrics.add(meter, service, 1));
-        if (from == RegistrationState.LOST && to != RegistrationState.CLOSED) {
+        if (from == RegistrationState.LOST && to != RegistrationState.CLOSED && to != RegistrationState.REFUSED) {
             metrics.add(DiscoveryMeter.REREGISTRATIONS, service, 1);
         }
     }
@@ -25,6 +25,7 @@ record RegistrationMetrics(DiscoveryMetrics metrics, String service) {
             case REGISTERED -> Optional.of(DiscoveryMeter.REGISTERED);
             case UNCERTAIN -> Optional.of(DiscoveryMeter.UNCERTAIN);
             case LOST -> Optional.of(DiscoveryMeter.LOST);
+            case REFUSED -> Optional.of(DiscoveryMeter.REFUSED);
             case CLOSED -> Optional.empty();
         };
     }

@@ -12,6 +12,12 @@ public enum RegistrationState {
     UNCERTAIN,
     /** No longer registered, or possibly not; it is registered again automatically. */
     LOST,
+    /**
+     * The registry refuses the instance or its latest change, for example because a grant is missing or the store is
+     * full. Consumers see an older description, or none. It is tried again automatically.
+     */
+    REFUSED,
+
     /** Closed by the program. */
     CLOSED
 }

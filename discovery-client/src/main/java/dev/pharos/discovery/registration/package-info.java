@@ -9,7 +9,8 @@
  *                           +---------------- new lease, written again --------------------+
  * </pre>
  *
- * Without a port, {@code NO_PORT} takes the place of {@code REGISTERED}.
+ * Without a port, {@code NO_PORT} takes the place of {@code REGISTERED}. While the registry refuses a write or a
+ * lease, {@code REFUSED} takes the place of any state.
  *
  * <p>Threads: any may call; listeners run on callback threads.
  */

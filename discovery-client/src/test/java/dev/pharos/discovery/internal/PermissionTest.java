@@ -14,6 +14,8 @@ import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.discovery.registration.RegistrationState;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
@@ -107,6 +109,8 @@ final class PermissionTest {
                         .hasMessageContaining("waited 1 ms for orders/10.0.0.7:80 to be registered")
                         .hasMessageContaining("alice read and write the key discovery/orders/instances/10.0.0.7:80")
                         .hasMessageEndingWith("ROLE readwrite discovery/orders/instances/ --prefix");
+                Await.until(() -> registration.state() == RegistrationState.REFUSED);
+                assertThat(registration.problem()).contains("the registry refuses it", "permission denied");
                 assertThat(registration.toString()).contains("orders/10.0.0.7:80");
             }
         }

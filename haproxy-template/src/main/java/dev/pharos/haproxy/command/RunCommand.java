@@ -2,6 +2,7 @@ package dev.pharos.haproxy.command;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.program.HttpService;
+import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.haproxy.command.RenderPreview.Preview;
 import dev.pharos.haproxy.files.AtomicFileWriter;
 import dev.pharos.haproxy.files.LineDiff;
@@ -159,6 +160,9 @@ final class RunCommand implements Callable<Integer> {
                 return runOnce(debouncer, synchronizer, syncStatus);
             }
             registry.enableDrainAcks();
+            Optional<GenerationPublisher> publisher = Optional.ofNullable(publishedName)
+                    .map(name ->
+                            new GenerationPublisher(client, options.registry.folder, name, state, debouncer::signal));
             Instant start = Instant.now();
             Supplier<StatusReport> reports = () -> {
                 Instant now = Instant.now();
@@ -167,13 +171,10 @@ final class RunCommand implements Callable<Integer> {
                         syncStatus.state(),
                         registry.age(),
                         Duration.between(start, now),
-                        registry.catalog().sitesRefusal());
+                        findRefusal(registry.catalog(), publisher));
             };
             PostSyncActions actions = new PostSyncActions(
                     state, reports, hook.isBlank() ? Optional.empty() : Optional.of(HookRunner.of(hook)));
-            Optional<GenerationPublisher> publisher = Optional.ofNullable(publishedName)
-                    .map(name ->
-                            new GenerationPublisher(client, options.registry.folder, name, state, debouncer::signal));
             Consumer<RoundResult> afterRound = result -> {
                 actions.take(result);
                 publisher.ifPresent(present -> present.publish(reports.get()));
@@ -227,5 +228,14 @@ final class RunCommand implements Callable<Integer> {
         } catch (IllegalArgumentException unfit) {
             throw new IllegalArgumentException("--status is HOST:PORT, not " + text, unfit);
         }
+    }
+
+    private static Optional<String> findRefusal(ServiceCatalog catalog, Optional<GenerationPublisher> publisher) {
+        return catalog.refusal()
+                .map(reason -> "the registry refuses to be read: " + reason)
+                .or(() -> catalog.sitesRefusal().map(reason -> "calls can't fail over to other sites: " + reason))
+                .or(() -> publisher
+                        .flatMap(GenerationPublisher::refusal)
+                        .map(reason -> "the registry refuses --publish: " + reason));
     }
 }

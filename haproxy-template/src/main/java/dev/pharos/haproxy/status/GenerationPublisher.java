@@ -60,10 +60,11 @@ public final class GenerationPublisher implements AutoCloseable {
 
     private final String prefix;
     private final StateFolder state;
+    private final Runnable onChange;
     private final Session session;
     private final PrefixCache requests;
     private final NavigableMap<Long, Published> published = new TreeMap<>();
-    private @Nullable PersistentKey statusKey;
+    private volatile @Nullable PersistentKey statusKey;
     private String status = "";
 
     /** @param key empty if the files are too large */
@@ -72,18 +73,19 @@ public final class GenerationPublisher implements AutoCloseable {
     /**
      * Starts to wait for requests. Doesn't wait for the registry.
      *
-     * @param onRequest called after a request has pinned or unpinned a generation
+     * @param onChange called after a request has pinned or unpinned a generation, and if {@link #refusal} may have changed
      */
-    public GenerationPublisher(Client client, String folder, String name, StateFolder state, Runnable onRequest) {
+    public GenerationPublisher(Client client, String folder, String name, StateFolder state, Runnable onChange) {
         this.prefix = "pharos.haproxy/" + folder + "/" + name + "/";
         this.state = state;
+        this.onChange = onChange;
         this.session = Session.openRecovering(client, TTL);
         this.requests = PrefixCache.open(client, prefix + "request");
         requests.addListener(update -> update.changes().stream()
                 .flatMap(change -> change.after().stream())
                 .forEach(request -> {
                     carryOut(request);
-                    onRequest.run();
+                    onChange.run();
                 }));
     }
 
@@ -135,6 +137,11 @@ public final class GenerationPublisher implements AutoCloseable {
                 .ifPresent(key -> session.client().dispatcher().serialExecutor().execute(key::close)));
     }
 
+    /** Returns why the registry refuses what this publishes. Thread-safe. */
+    public Optional<String> refusal() {
+        return requests.refusal().or(() -> Optional.ofNullable(statusKey).flatMap(PersistentKey::refusal));
+    }
+
     private Published publish(Generation generation) {
         JsonObject summary = new JsonObject();
         summary.addProperty("number", generation.number());
@@ -174,10 +181,13 @@ public final class GenerationPublisher implements AutoCloseable {
         published.descendingMap().values().forEach(generation -> generations.add(generation.summary()));
         json.add("generations", generations);
         String current = json.toString();
-        if (statusKey == null) {
-            statusKey = PersistentKey.start(session, prefix + "status", current);
+        PersistentKey key = statusKey;
+        if (key == null) {
+            PersistentKey first = PersistentKey.start(session, prefix + "status", current);
+            statusKey = first;
+            first.onRefusalChange(onChange);
         } else if (!current.equals(status)) {
-            statusKey.update(current);
+            key.update(current);
         }
         status = current;
     }

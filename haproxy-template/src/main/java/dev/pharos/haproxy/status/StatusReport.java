@@ -18,10 +18,9 @@ import java.util.Optional;
  * @param at the time of the report
  * @param registryAge how old the known state of the registry is at most
  * @param runsFor the time since the program was started, which may be shorter
- * @param sitesRefusal why the registry doesn't send the instances of other sites
+ * @param refusal what the registry refuses this program, and why
  */
-public record StatusReport(
-        Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> sitesRefusal) {
+public record StatusReport(Instant at, State state, Duration registryAge, Duration runsFor, Optional<String> refusal) {
 
     /** If the registry is reachable, there is news from it at least every 30 seconds. */
     private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -38,9 +37,8 @@ public record StatusReport(
 
     private Optional<Problem> currentProblem() {
         return state.trouble()
-                .or(this::silence)
-                .or(() ->
-                        sitesRefusal.map(reason -> new Problem(at, "calls can't fail over to other sites: " + reason)));
+                .or(() -> refusal.map(reason -> new Problem(at, reason)))
+                .or(this::silence);
     }
 
     /** Returns a problem if there has been no news from the registry for a long time. */

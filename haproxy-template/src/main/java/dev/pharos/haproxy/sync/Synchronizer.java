@@ -246,7 +246,7 @@ public final class Synchronizer {
     private void markRunning(List<TextFile> wanted) {
         running = wanted;
         if (status.clearProblem()) {
-            LOG.log(System.Logger.Level.INFO, "all is well again");
+            LOG.log(System.Logger.Level.INFO, "the wanted configuration is in effect again");
         }
     }
 

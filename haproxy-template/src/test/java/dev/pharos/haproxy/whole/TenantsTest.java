@@ -146,4 +146,16 @@ final class TenantsTest {
                 .environment(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(), "ETCDCTL_USER", "root:secret"))
                 .build();
     }
+
+    @Test
+    void a_registry_that_refuses_the_published_generations_shows_in_the_status(@TempDir Path own) throws Exception {
+        RealHaproxy.assumeInstalled();
+        try (LocalCluster full = LocalCluster.start(own.resolve("server"), "--quota-backend-bytes=1");
+                TemplateProcess proxy = TemplateProcess.start(own.resolve("home"), full.endpoint(), "--publish=lb-1")) {
+            proxy.awaitStatus("the registry refuses --publish");
+
+            assertThat(proxy.status()).contains("\"well\": false", "space exceeded");
+            assertThat(proxy.log()).contains("the cluster refuses a lease");
+        }
+    }
 }

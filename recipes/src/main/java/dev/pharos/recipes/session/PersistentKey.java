@@ -23,6 +23,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class PersistentKey implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(PersistentKey.class.getName());
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
@@ -82,6 +84,10 @@ public final class PersistentKey implements AutoCloseable {
     /** Whether a write, or the backoff after one, is under way. */
     private boolean writing;
 
+    /** Why the servers have refused the last write. */
+    private Optional<String> writeRefusal = Optional.empty();
+
+    private volatile Runnable refusalListener = () -> {};
     private boolean hasSnapshot;
 
     private boolean needsDeletion;
@@ -117,6 +123,11 @@ public final class PersistentKey implements AutoCloseable {
             @Override
             public void onLeaseLost(KeepAliveLease lost, LeaseLossReason reason) {
                 setLease(null);
+            }
+
+            @Override
+            public void onRequestFailed() {
+                refusalListener.run();
             }
 
             @Override
@@ -166,6 +177,47 @@ public final class PersistentKey implements AutoCloseable {
     public synchronized CompletableFuture<Long> whenPresent() {
         checkLease();
         return written.copy();
+    }
+
+    /**
+     * Returns the servers' reason if they refuse the key or its lease, for example because a grant is missing or the
+     * store is full. The key may then be missing, or have an older value. It is still tried every few seconds.
+     */
+    public synchronized Optional<String> refusal() {
+        return lease == null ? session.refusal() : writeRefusal.filter(reason -> state != PersistentKeyState.PRESENT);
+    }
+
+    /**
+     * Sets what runs, on a callback thread, when {@link #refusal} may have changed.
+     *
+     * @hidden
+     */
+    @Internal
+    public void onRefusalChange(Runnable listener) {
+        refusalListener = listener;
+    }
+
+    private void noteOutcome(@Nullable Throwable failure) {
+        Optional<String> refusal = Optional.ofNullable(failure)
+                .map(CompletionCause::of)
+                .filter(cause -> cause instanceof CallFailedException call && call.isRefusal())
+                .map(Throwable::getMessage);
+        if (refusal.isPresent() != writeRefusal.isPresent()) {
+            if (refusal.isPresent()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the cluster refuses {0}; still trying: {1}",
+                        tracker.key().toUtf8(),
+                        refusal.get());
+            } else if (failure == null) {
+                LOG.log(
+                        System.Logger.Level.INFO,
+                        "the cluster accepts {0} again",
+                        tracker.key().toUtf8());
+            }
+            callbacks.execute(() -> refusalListener.run());
+        }
+        writeRefusal = refusal;
     }
 
     /** The lease may already report its loss before the listener is called. */
@@ -248,6 +300,7 @@ public final class PersistentKey implements AutoCloseable {
         writing = true;
         client.kv().async().commit(txn).whenComplete((result, failure) -> {
             synchronized (this) {
+                noteOutcome(failure);
                 if (failure == null) {
                     then.accept(result);
                     writeNext();

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class Session implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Session.class.getName());
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
     private final Client client;
@@ -272,10 +273,29 @@ public final class Session implements AutoCloseable {
                 new SessionLostException("the session has no lease: " + cause.getMessage(), cause);
         CompletableFuture<KeepAliveLease> failed;
         synchronized (this) {
+            if (isRefusal(reason) && (requestFailure == null || !isRefusal(requestFailure))) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the cluster refuses a lease; still trying: {0}",
+                        cause.getMessage());
+            }
             requestFailure = reason;
             failed = request;
+            listeners.forEach(listener -> callbacks.execute(listener::onRequestFailed));
         }
         failed.completeExceptionally(reason);
+    }
+
+    private static boolean isRefusal(SessionLostException failure) {
+        return failure.getCause() instanceof CallFailedException call && call.isRefusal();
+    }
+
+    /** Returns the servers' reason if they have refused the last request for a lease. */
+    Optional<String> refusal() {
+        return requestFailure()
+                .filter(Session::isRefusal)
+                .map(Throwable::getCause)
+                .map(Throwable::getMessage);
     }
 
     private synchronized boolean isClosed() {

@@ -11,6 +11,9 @@ public interface SessionListener {
     /** The lease is lost, or may be, and the keys that were bound to it with it. */
     void onLeaseLost(KeepAliveLease lease, LeaseLossReason reason);
 
+    /** A request for a lease has failed, and will be repeated; {@link Session#requestFailure} says why. */
+    default void onRequestFailed() {}
+
     /** No further lease follows: the session was closed, or its only lease is lost. */
     default void onSessionEnded() {}
 }

@@ -112,6 +112,7 @@ final class RegistrationReporter {
             case REGISTERED -> registeredText(registration.instance());
             case UNCERTAIN -> "the registry does not respond";
             case LOST -> "the registration is lost; registering again";
+            case REFUSED -> "waiting, because " + registration.problem();
             case CLOSED -> "deregistered";
         };
     }
