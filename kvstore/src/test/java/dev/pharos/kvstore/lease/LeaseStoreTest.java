@@ -142,10 +142,10 @@ class LeaseStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 10", "1000, 50", "5000, 60"})
-    void after_a_restart_a_fleet_has_time_to_return(int leases, int seconds) {
+    @CsvSource({"10, 0, 10", "1000, 0, 50", "5000, 0, 60", "1000, 20, 30", "1000, 120, 10"})
+    void after_a_restart_a_fleet_has_time_to_return(int leases, int sinceRestart, int seconds) {
         LongStream.rangeClosed(1, leases).forEach(id -> book.grant(id, 10));
-        book.promoteAfterRestart(Duration.ZERO, 1, Duration.ZERO);
+        book.promoteAfterRestart(Duration.ZERO, 1, Duration.ofSeconds(sinceRestart));
 
         clock.advanceSeconds(seconds - 1);
         assertThat(book.pollExpired(1, leases)).isEmpty();

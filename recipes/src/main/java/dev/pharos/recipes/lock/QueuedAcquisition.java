@@ -25,7 +25,7 @@ record QueuedAcquisition(ContenderQueue queue, String lock, String relation) imp
             return tryReenter(call);
         }
         return TimedFutures.compose(
-                call.thread().isPresent()
+                call.owner().isPresent()
                         ? queue.enterAndWake(HolderDescription.now(), call::setCreateRevision)
                         : queue.enter(HolderDescription.now(), call::setCreateRevision),
                 position -> CompletableFuture.completedFuture(newHandle(position, call)),

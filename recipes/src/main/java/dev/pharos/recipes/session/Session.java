@@ -64,9 +64,6 @@ public final class Session implements AutoCloseable {
     /** A lost lease that may still exist and is to be renewed again; 0 for none. Handed over like the backoff. */
     private long resumable;
 
-    /** A lost lease that may still exist, and would keep others waiting for its locks. Handed over like the backoff. */
-    private @Nullable KeepAliveLease abandoned;
-
     /** Whether a key was closed that the lease may have had. A cluster that was restored could have it again. */
     private volatile boolean hasClosedKey;
 
@@ -233,7 +230,6 @@ public final class Session implements AutoCloseable {
         next.whenComplete((granted, failure) -> {
             if (failure == null) {
                 backoff.reset();
-                revokeAbandoned();
                 onGranted(granted);
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isClientClosed()) {
                 close();
@@ -250,14 +246,6 @@ public final class Session implements AutoCloseable {
         });
     }
 
-    /** After an outage, the cluster keeps leases for longer than their TTL. */
-    private void revokeAbandoned() {
-        if (abandoned != null) {
-            abandoned.close();
-            abandoned = null;
-        }
-    }
-
     void onKeyClosed() {
         hasClosedKey = true;
     }
@@ -271,14 +259,11 @@ public final class Session implements AutoCloseable {
     private void onRequestFailed(Throwable cause) {
         SessionLostException reason =
                 new SessionLostException("the session has no lease: " + cause.getMessage(), cause);
+        if (isRefusal(reason) && refusal().isEmpty()) {
+            LOG.log(System.Logger.Level.WARNING, "the cluster refuses a lease; still trying: {0}", cause.getMessage());
+        }
         CompletableFuture<KeepAliveLease> failed;
         synchronized (this) {
-            if (isRefusal(reason) && (requestFailure == null || !isRefusal(requestFailure))) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the cluster refuses a lease; still trying: {0}",
-                        cause.getMessage());
-            }
             requestFailure = reason;
             failed = request;
             listeners.forEach(listener -> callbacks.execute(listener::onRequestFailed));
@@ -362,9 +347,7 @@ public final class Session implements AutoCloseable {
             }
         }
         if (recovering) {
-            boolean mayExist = reason == LeaseLossReason.NOT_RENEWED_IN_TIME;
-            resumable = mayExist && onLoss == OnLoss.RESUME ? lostLease.id() : 0;
-            abandoned = mayExist && onLoss == OnLoss.REPLACE ? lostLease : null;
+            resumable = onLoss == OnLoss.RESUME && reason == LeaseLossReason.NOT_RENEWED_IN_TIME ? lostLease.id() : 0;
             requestLease();
         }
     }

@@ -10,7 +10,6 @@ import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
-import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -20,7 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,24 +146,6 @@ final class SessionTest {
             KeepAliveLease second = listener.leases.take();
             assertThat(second.id()).isNotEqualTo(first.id());
             assertThat(session.lease()).isSameAs(second);
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void a_recovering_session_revokes_a_lost_lease_that_the_cluster_has_kept() throws InterruptedException {
-        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-                Client cutOff = Client.connect(proxy.endpoint());
-                Session session = Session.openRecovering(cutOff, TTL)) {
-            KeepAliveLease first = session.leaseAsync().join();
-            // Keeps the lease, as a cluster does after an outage.
-            KeepAliveLease kept = client.leases().keepAlive(first.id());
-            proxy.block();
-            assertThat(first.lost().join()).isEqualTo(LeaseLossReason.NOT_RENEWED_IN_TIME);
-
-            proxy.heal();
-
-            assertThat(kept.lost()).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(LeaseLossReason.EXPIRED_OR_REVOKED);
         }
     }
 

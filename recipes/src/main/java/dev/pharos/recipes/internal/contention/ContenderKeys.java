@@ -31,6 +31,8 @@ final class ContenderKeys implements SessionListener {
     /** Longer than a write can be in flight between members before they drop it. */
     private static final long LATE_WRITE_SECONDS = 30;
 
+    private static final Duration MAX_OUTAGE = Duration.ofHours(1);
+
     private final Session session;
     private final KeepAliveLease lease;
     private final List<String> keys;
@@ -164,8 +166,11 @@ final class ContenderKeys implements SessionListener {
             releasing = true;
             subscription.close();
             delete().whenComplete((result, failure) -> {
-                if (failure == null || remaining().isZero()) {
+                if (failure == null) {
                     released.complete(null);
+                } else if (remaining().isZero()) {
+                    released.complete(null);
+                    deleteAfterLoss();
                 } else {
                     released.completeExceptionally(failure);
                 }
@@ -182,8 +187,20 @@ final class ContenderKeys implements SessionListener {
     }
 
     private CompletableFuture<TxnResult> delete() {
-        Operation[] deletions = keys.stream().map(Delete::key).toArray(Operation[]::new);
-        return sendWithRetries(Txn.of(deletions), () -> true);
+        return sendWithRetries(deletion(), () -> true);
+    }
+
+    private Txn deletion() {
+        return Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new));
+    }
+
+    /** After an outage, the cluster keeps a lease for up to minutes, and its keys would block all other contenders. */
+    private void deleteAfterLoss() {
+        long deadline = System.nanoTime() + MAX_OUTAGE.toNanos();
+        RetryingCall.start(
+                client(),
+                () -> System.nanoTime() - deadline < 0,
+                () -> client().kv().async().send(deletion()));
     }
 
     /**
