@@ -186,12 +186,10 @@ final class WatchSession {
 
     /** A watch that was closed and opened again may be on another stream, too. */
     void onCreated(int generation, boolean isServerBehind) {
-        boolean isFirst = created.complete(true);
-        // Only the first watch may ask for a revision that is still to come.
-        if (isServerBehind && !isFirst) {
+        if (isServerBehind) {
             checkRevision();
         }
-        boolean isResumed = !isFirst && generation != streamGeneration;
+        boolean isResumed = !created.complete(true) && generation != streamGeneration;
         streamGeneration = generation;
         if (isResumed) {
             listener.onResumed();
