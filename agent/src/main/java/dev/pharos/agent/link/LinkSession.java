@@ -10,6 +10,7 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -32,6 +33,8 @@ final class LinkSession {
 
     /** Each new export costs a round trip. If more of them queue up, one comparison of everything is faster. */
     private static final int MAX_EXPORTS_IN_A_ROW = 8;
+
+    private static final Duration COMPARISON_PER_KEY = Duration.ofNanos(100_000);
 
     private final LinkSource source;
     private final SiteCopy copy;
@@ -90,6 +93,7 @@ final class LinkSession {
             compare(now);
             if (isOverrun) {
                 // If comparisons follow each other, no feed gets to confirm.
+                copy.verify();
                 reporter.onConfirmed(new SourceFeed.Confirmed(now.getRevision(), askedAtNanos), selector.skipped());
             }
             return follow(feed);
@@ -112,7 +116,7 @@ final class LinkSession {
                 now.getRevision(),
                 pair -> state.updateAndGet(
                         before -> before.toggleKey(pair.key()).withPut(pair)));
-        if (wanted.isEmpty() && !copy.isEmpty() && copy.checkpoint().isPresent()) {
+        if (wanted.isEmpty() && copy.size() > 0 && copy.checkpoint().isPresent()) {
             throw new LinkException("the source suddenly has nothing to copy, and may have lost its data; restore it,"
                     + " or empty the copy with: pharos sites accept "
                     + options.site().site());
@@ -144,7 +148,8 @@ final class LinkSession {
         while (true) {
             SourceFeed.Item item = feed.take();
             if (item instanceof SourceFeed.Events events) {
-                isOverrun = feed.isFallingBehind() || !applyAll(events.events());
+                isOverrun = feed.isFallingBehind(COMPARISON_PER_KEY.multipliedBy(copy.size()))
+                        || !applyAll(events.events());
                 if (isOverrun) {
                     return true;
                 }

@@ -121,8 +121,8 @@ final class SiteCopy {
         return checkpoint;
     }
 
-    boolean isEmpty() {
-        return values.isEmpty();
+    int size() {
+        return values.size();
     }
 
     Optional<Bytes> get(Bytes key) {

@@ -88,14 +88,16 @@ final class SourceFeed implements WatchListener, AutoCloseable {
         return items.isEmpty();
     }
 
-    /** Starts the time that {@link #isFallingBehind} counts. */
+    /** Starts the time that {@link #isFallingBehind} counts. What has piled up since the feed was opened may take as long again. */
     void startReplay() {
-        caughtUpNanos = System.nanoTime();
+        long now = System.nanoTime();
+        caughtUpNanos = now + (now - caughtUpNanos);
     }
 
-    /** Returns whether changes have been waiting for so long that the copy is about to be stale. */
-    boolean isFallingBehind() {
-        return !isEmpty() && System.nanoTime() - caughtUpNanos > MAX_INTERVALS_BEHIND * interval.toNanos();
+    /** Returns whether the copy is about to be stale, and further behind than a comparison takes. */
+    boolean isFallingBehind(Duration comparison) {
+        long limitNanos = MAX_INTERVALS_BEHIND * interval.toNanos() + comparison.toNanos();
+        return !isEmpty() && System.nanoTime() - caughtUpNanos > limitNanos;
     }
 
     /** Waits until the source has answered the watch, or has failed to. Any later reconnect ends the feed. */
