@@ -118,7 +118,12 @@ record ClientApiFactory(
                                 .orElse(0)))
                 : Optional.empty();
         AutoMaintenance maintenance = new AutoMaintenance(member, services.quota(), history, System.nanoTime());
-        monitor.start(compaction.autoMaintenance() ? () -> maintenance.check(System.nanoTime()) : () -> {});
+        monitor.start(() -> {
+            services.quota().checkMemory();
+            if (compaction.autoMaintenance()) {
+                maintenance.check(System.nanoTime());
+            }
+        });
     }
 
     WebConsole createConsole(DataDir dataDir, MemberTls tls, PeerClient peers, DeletionLog deletions) {

@@ -12,9 +12,14 @@ import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
+import dev.pharos.wire.proto.etcdserverpb.AlarmType;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
+import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +64,7 @@ final class AutoMaintenanceTest {
         revisions.put(Long.MIN_VALUE, 0L);
         maintenance = new AutoMaintenance(
                 member,
-                new QuotaEnforcer(member, QUOTA, heapShareBytes),
+                new QuotaEnforcer(member, QUOTA, heapShareBytes, false),
                 Optional.of(new History(HOUR, this::revisionOfAnHourAgo)),
                 nowNanos);
     }
@@ -128,6 +133,43 @@ final class AutoMaintenanceTest {
             assertThat(store.indexBytes()).isLessThan(heapShare);
         }
         assertThat(store.compactRevision()).isPositive();
+    }
+
+    @Test
+    void leases_that_fill_the_memory_cost_no_history() throws InterruptedException {
+        startWithOwnClock(1);
+        for (int hour = 0; hour < 3; hour++) {
+            client.leases()
+                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
+            assertThat(write("setting", 10)).isEqualTo(FINE);
+            pass(HOUR);
+        }
+        assertThat(store.compactRevision()).isZero();
+    }
+
+    @Test
+    void the_alarm_of_a_removed_member_ends() throws InterruptedException {
+        startWithOwnClock(Long.MAX_VALUE);
+        ClusterBlockingStub members = ClusterGrpc.newBlockingStub(client.channel());
+        long id = members.memberAdd(MemberAddRequest.newBuilder()
+                        .addPeerURLs("http://127.0.0.1:1")
+                        .setIsLearner(true)
+                        .build())
+                .getMember()
+                .getID();
+        client.maintenance()
+                .alarm(AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                        .setAlarm(AlarmType.NOSPACE)
+                        .setMemberID(id)
+                        .build());
+        pass(HOUR);
+        assertThat(alarms()).isOne();
+
+        members.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+        pass(HOUR);
+
+        assertThat(alarms()).isZero();
     }
 
     @Test

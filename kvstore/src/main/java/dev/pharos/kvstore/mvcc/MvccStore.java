@@ -43,6 +43,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     private final StagedChanges stage;
     private volatile ReadView newest;
     private volatile long indexBytes;
+    private volatile double deletedKeyShare;
 
     /** Owned by the apply thread. */
     private boolean inTransaction;
@@ -54,7 +55,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         this.lookup = RecordLookup.in(backend);
         this.keyQueue = new DeadKeyQueue();
         this.stage = new StagedChanges(backend, backend.newBatch(), index.edit(), sizeTracker, revisions);
-        this.indexBytes = index.heapBytes();
+        measure(index);
         this.cache = new ReadViewCache(System::nanoTime, () -> options.oldIndexBytes() / Math.max(1, indexBytes()));
         this.newest = viewOf(index, revisions.revision(), revisions.compactRevision());
         CompactionHashes hashes = new CompactionHashes(options.rememberedHashes());
@@ -223,12 +224,22 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         List<Event> changes = stage.published();
         Failpoint.BEFORE_WRITEBACK_BUF.hit();
         KeyIndex index = stage.editor().publish();
-        indexBytes = index.heapBytes();
+        measure(index);
         newest = viewOf(index, stage.revision(), stage.compactRevision());
         Failpoint.AFTER_WRITEBACK_BUF.hit();
         compactor.release();
         cache.forgetOld();
         return new ChangeBatch(stage.revision(), changes);
+    }
+
+    private void measure(KeyIndex index) {
+        indexBytes = index.heapBytes();
+        deletedKeyShare = (double) (index.entryCount() - index.liveCount()) / Math.max(1, index.entryCount());
+    }
+
+    /** Returns the part of the index's keys that are deleted, and only kept for their history. */
+    public double deletedKeyShare() {
+        return deletedKeyShare;
     }
 
     /** Returns about how much heap the key index uses. */

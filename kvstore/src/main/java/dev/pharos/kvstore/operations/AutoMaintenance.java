@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
@@ -9,6 +10,7 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -65,8 +67,8 @@ public final class AutoMaintenance {
     /** Takes the next step, unless the last one is still under way. Call it about once a second. */
     public void check(long nowNanos) {
         MvccStore store = member.store();
-        double usage = quota.usage();
-        if (!quota.hasRaisedAlarm() || usage >= DISARM_BELOW) {
+        Optional<Alarm> alarm = findOwnAlarm();
+        if (alarm.isEmpty() || quota.usage() >= DISARM_BELOW) {
             disarmNanos = nowNanos + DISARM_AFTER_NANOS;
         }
         if (quota.quotaBytes() > 0 && store.fileBytes() > COMPACT_ABOVE * quota.quotaBytes()) {
@@ -75,15 +77,26 @@ public final class AutoMaintenance {
         if (!proposal.isDone() || member.status().leader() == 0) {
             return;
         }
-        isShortOfRoom = usage > (isShortOfRoom ? COMPACT_DOWN_TO : COMPACT_ABOVE);
+        isShortOfRoom = quota.compactableUsage() > (isShortOfRoom ? COMPACT_DOWN_TO : COMPACT_ABOVE);
         if (nowNanos - disarmNanos >= 0) {
-            start("disarming the alarm NOSPACE", quota.propose(AlarmAction.DEACTIVATE));
-        } else if (isShortOfRoom && store.hasDeadKeys() && quota.hasRaisedAlarm()) {
-            // They leave the memory with the next entry, and clients can write none.
-            start("freeing the memory of deleted keys", quota.propose(AlarmAction.GET));
+            start(
+                    "disarming the alarm NOSPACE",
+                    quota.propose(AlarmAction.DEACTIVATE, alarm.orElseThrow().member()));
+        } else if ((isShortOfRoom || alarm.isPresent()) && store.hasDeadKeys()) {
+            // They leave the memory with the next entry, and clients may write none.
+            start("freeing the memory of deleted keys", quota.propose(AlarmAction.GET, 0));
         } else if (isShortOfRoom && !store.isCompacting() && nowNanos - nextCompactionNanos >= 0) {
             history.ifPresent(limit -> compact(limit, nowNanos));
         }
+    }
+
+    /** The alarm of a removed member has no other owner. */
+    private Optional<Alarm> findOwnAlarm() {
+        Set<Long> removed = member.applied().cluster().state().removed();
+        return member.applied().alarms().active().stream()
+                .filter(alarm -> alarm.kind() == Alarm.Kind.NOSPACE
+                        && (alarm.member() == member.memberId() || removed.contains(alarm.member())))
+                .findAny();
     }
 
     private void compact(History limit, long nowNanos) {

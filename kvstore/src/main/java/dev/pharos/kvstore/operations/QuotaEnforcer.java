@@ -43,6 +43,8 @@ public final class QuotaEnforcer {
     /** With longer keys, a few requests could fill the index. */
     private static final int LONG_KEY_BYTES = 256;
 
+    private static final double MIN_DELETED_KEY_SHARE = 0.05;
+
     private static final CompletionStage<Void> ENOUGH = CompletableFuture.completedFuture(null);
     private static final System.Logger LOG = System.getLogger(QuotaEnforcer.class.getName());
 
@@ -68,12 +70,13 @@ public final class QuotaEnforcer {
      *
      * @param quotaBytes the quota; 0 or less for none
      * @param heapShareBytes the heap that the key index and the leases may use
+     * @param hasReserve whether heavy writers are refused before the store is full
      */
-    public QuotaEnforcer(MemberContext member, long quotaBytes, long heapShareBytes) {
+    public QuotaEnforcer(MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve) {
         this.member = member;
         this.quotaBytes = quotaBytes;
         this.heapShareBytes = heapShareBytes;
-        this.reserve = new SpaceReserve(quotaBytes, System::nanoTime);
+        this.reserve = new SpaceReserve(hasReserve ? quotaBytes : 0, System::nanoTime);
     }
 
     public long quotaBytes() {
@@ -116,10 +119,19 @@ public final class QuotaEnforcer {
         return Math.max(quotaUsage(), memoryUsage());
     }
 
+    /** Like {@link #usage}, without what no compaction frees: leases, and an index that has few deleted keys. */
+    double compactableUsage() {
+        return Math.max(quotaUsage(), member.store().deletedKeyShare() < MIN_DELETED_KEY_SHARE ? 0 : indexUsage());
+    }
+
+    private double indexUsage() {
+        return (double) member.store().indexBytes() / heapShareBytes;
+    }
+
     String describeUsage() {
-        return quotaUsage() >= memoryUsage()
+        return quotaUsage() >= compactableUsage()
                 ? "the store uses " + Math.round(100 * quotaUsage()) + "% of its quota"
-                : "keys and leases use " + Math.round(100 * memoryUsage()) + "% of their share of the heap";
+                : "keys use " + Math.round(100 * indexUsage()) + "% of their share of the heap";
     }
 
     private double quotaUsage() {
@@ -130,7 +142,7 @@ public final class QuotaEnforcer {
         return 1 - (double) freeHeapBytes() / heapShareBytes;
     }
 
-    boolean hasRaisedAlarm() {
+    private boolean hasRaisedAlarm() {
         return member.applied().alarms().active().contains(new Alarm(member.memberId(), Kind.NOSPACE));
     }
 
@@ -242,9 +254,13 @@ public final class QuotaEnforcer {
         });
     }
 
-    CompletionStage<AppliedResult> propose(AlarmAction action) {
+    private CompletionStage<AppliedResult> propose(AlarmAction action) {
+        return propose(action, member.memberId());
+    }
+
+    CompletionStage<AppliedResult> propose(AlarmAction action, long raisedBy) {
         AlarmRequest alarm = AlarmRequest.newBuilder()
-                .setMemberID(member.memberId())
+                .setMemberID(raisedBy)
                 .setAction(action)
                 .setAlarm(AlarmType.NOSPACE)
                 .build();

@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.operations;
 
+import static java.util.Objects.requireNonNull;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
@@ -7,8 +9,12 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.Tenant;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the last part of the quota for those who write little, so that one client can't raise the alarm NOSPACE for
@@ -22,6 +28,11 @@ final class SpaceReserve {
 
     private static final double RESERVED_ABOVE = 0.85;
 
+    /** For a client without a user of its own that writes into ever new folders. */
+    private static final double ALL_FOLDERS_ABOVE = 0.97;
+
+    private static final double RELEASED_BELOW = 0.8;
+
     /** A smaller quota would have a reserve that one request can jump over. */
     private static final long MIN_QUOTA_BYTES = 10 << 20;
 
@@ -34,29 +45,44 @@ final class SpaceReserve {
 
     private final long quotaBytes;
     private final LongSupplier nanoClock;
-    private final Cache<Writer, Written> writers;
+    private final Cache<Writer, FadingSum> writers;
+
+    /** What each refused writer had written. It stays refused, or it would fill the store as its sum fades. */
+    private final Cache<Writer, Long> refused = Caffeine.newBuilder()
+            .maximumSize(MAX_WRITERS)
+            .executor(Runnable::run)
+            .build();
 
     /** Guarded by {@code this}. */
     private long nextLogNanos;
 
-    /** Many programs may share an address or the user root, so the first folder of their keys tells them apart. */
-    private record Writer(Tenant tenant, String folder) {
-        static Writer of(Tenant tenant, ByteString key) {
+    /** How much the store has lately grown. Guarded by {@code this}. */
+    private FadingSum growth;
+
+    /** The size at the last write; 0 before the first. Guarded by {@code this}. */
+    private long lastUsedBytes;
+
+    /** @param folder null for all that the tenant writes */
+    private record Writer(Tenant tenant, @Nullable String folder) {
+        static Writer inFolderOf(Tenant tenant, ByteString key) {
             String start =
                     key.substring(0, Math.min(key.size(), MAX_FOLDER_BYTES)).toStringUtf8();
-            return new Writer(tenant, isOwnUser(tenant) ? "" : start.substring(0, start.indexOf('/', 1) + 1));
+            return new Writer(tenant, start.substring(0, start.indexOf('/', 1) + 1));
         }
 
         @Override
         public String toString() {
-            return folder.isEmpty() ? tenant.toString() : tenant + " in " + folder.replaceAll("\\p{C}", "?");
+            return folder == null || folder.isEmpty()
+                    ? tenant.toString()
+                    : tenant + " in " + folder.replaceAll("\\p{C}", "?");
         }
     }
 
     /** A sum of bytes that fades with time. */
-    private record Written(double bytes, long atNanos) {
-        double bytesAt(long nowNanos) {
-            return bytes * Math.exp((double) (atNanos - nowNanos) / MEMORY.toNanos());
+    private record FadingSum(double bytes, long atNanos) {
+        FadingSum plus(long more, long nowNanos) {
+            return new FadingSum(
+                    Math.max(0, bytes * Math.exp((double) (atNanos - nowNanos) / MEMORY.toNanos()) + more), nowNanos);
         }
     }
 
@@ -65,6 +91,7 @@ final class SpaceReserve {
         this.quotaBytes = quotaBytes;
         this.nanoClock = nanoClock;
         this.nextLogNanos = nanoClock.getAsLong();
+        this.growth = new FadingSum(0, nextLogNanos);
         this.writers = Caffeine.newBuilder()
                 .ticker(nanoClock::getAsLong)
                 .expireAfterWrite(MEMORY.multipliedBy(8))
@@ -90,28 +117,49 @@ final class SpaceReserve {
      * @param hasLeases whether anything is registered or locked
      * @throws RequestRejectedException if the rest of the quota is kept from this writer
      */
-    void charge(Tenant tenant, ByteString key, long bytes, long usedBytes, boolean hasLeases) {
+    synchronized void charge(Tenant tenant, ByteString key, long bytes, long usedBytes, boolean hasLeases) {
         long now = nanoClock.getAsLong();
-        Writer writer = Writer.of(tenant, key);
-        long after = usedBytes + bytes;
-        Written before = writers.get(writer, first -> new Written(0, now));
-        if (after > RESERVED_ABOVE * quotaBytes
-                && before.bytesAt(now) + bytes > 2 * (quotaBytes - after)
-                && (hasLeases || isOwnUser(tenant) || writers.estimatedSize() > 1)) {
-            throw refusal(writer, (long) before.bytesAt(now), usedBytes, now);
+        growth = growth.plus(lastUsedBytes == 0 ? 0 : usedBytes - lastUsedBytes, now);
+        lastUsedBytes = usedBytes;
+        if (usedBytes < RELEASED_BELOW * quotaBytes) {
+            refused.invalidateAll();
         }
-        writers.asMap()
-                .merge(writer, new Written(bytes, now), (sum, one) -> new Written(sum.bytesAt(now) + bytes, now));
+        // Many programs may share an address or the user root, so the first folder of their keys tells them apart.
+        Map<Writer, Double> limits = isOwnUser(tenant)
+                ? Map.of(new Writer(tenant, null), RESERVED_ABOVE)
+                : Map.of(Writer.inFolderOf(tenant, key), RESERVED_ABOVE, new Writer(tenant, null), ALL_FOLDERS_ABOVE);
+        Map<Writer, FadingSum> sums = new HashMap<>();
+        limits.keySet()
+                .forEach(writer -> sums.put(
+                        writer,
+                        writers.get(writer, first -> new FadingSum(0, now)).plus(bytes, now)));
+        if (hasLeases || isOwnUser(tenant) || writers.estimatedSize() > limits.size()) {
+            limits.forEach(
+                    (writer, limit) -> check(writer, requireNonNull(sums.get(writer)), usedBytes + bytes, limit));
+        }
+        writers.putAll(sums);
     }
 
-    private synchronized RequestRejectedException refusal(Writer writer, long written, long usedBytes, long now) {
-        String reason = "the store is " + 100 * usedBytes / quotaBytes + "% full, and the rest is kept for others: "
-                + writer + " has lately written " + (written >> 10) + " KiB or more. Write less, or delete keys"
-                + " and compact, or raise --quota-backend-bytes";
-        if (now - nextLogNanos >= 0) {
-            nextLogNanos = now + LOG_INTERVAL_NANOS;
+    private void check(Writer writer, FadingSum written, long after, double limit) {
+        if (after <= limit * quotaBytes) {
+            return;
+        }
+        // What was compacted since doesn't count: a store that doesn't grow refuses no writer.
+        double added = Math.min(written.bytes(), growth.bytes() + after - lastUsedBytes);
+        if (added > 2 * (quotaBytes - after)) {
+            refused.put(writer, Math.max((long) added, Objects.requireNonNullElse(refused.getIfPresent(writer), 0L)));
+        }
+        Long cause = refused.getIfPresent(writer);
+        if (cause == null) {
+            return;
+        }
+        String reason = "the store is " + 100 * after / quotaBytes + "% full, and the rest is kept for others: "
+                + writer + " has lately written " + (cause >> 10)
+                + " KiB or more. Delete keys and compact, or raise --quota-backend-bytes";
+        if (written.atNanos() - nextLogNanos >= 0) {
+            nextLogNanos = written.atNanos() + LOG_INTERVAL_NANOS;
             LOG.log(System.Logger.Level.WARNING, "refusing writes: " + reason);
         }
-        return new RequestRejectedException(EtcdError.NO_SPACE, reason);
+        throw new RequestRejectedException(EtcdError.NO_SPACE, reason);
     }
 }

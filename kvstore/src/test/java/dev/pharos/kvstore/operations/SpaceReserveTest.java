@@ -49,16 +49,33 @@ final class SpaceReserveTest {
         flood(REPORTS, "%d");
         assertThat(used / PERCENT).isEqualTo(98);
 
-        write(ROOT, "discovery/orders/instances/one", 1000);
+        write(new Tenant(Tenant.Kind.USER, "orders"), "discovery/orders/instances/one", 1000);
     }
 
     @Test
-    void a_flood_is_forgotten_after_some_hours() {
+    void a_client_without_a_user_is_refused_later_if_it_changes_folders() {
+        assertThat(flood(ROOT, "folder%d/key").advice()).contains("user \"root\" has lately written");
+        assertThat(used / PERCENT).isEqualTo(96);
+
+        write(REPORTS, "one", 1000);
+    }
+
+    @Test
+    void a_flood_stays_refused_until_there_is_room() {
         flood(REPORTS, "%d");
+        clock.addAndGet(TimeUnit.HOURS.toNanos(24));
         assertThatThrownBy(() -> write(REPORTS, "one", PERCENT)).isInstanceOf(RequestRejectedException.class);
 
-        clock.addAndGet(TimeUnit.HOURS.toNanos(2));
+        used = 79 * PERCENT;
+        write(REPORTS, "one", 7 * PERCENT);
+    }
 
-        write(REPORTS, "one", PERCENT);
+    @Test
+    void a_nearly_full_store_that_does_not_grow_refuses_no_writer() {
+        for (int minute = 0; minute < 600; minute++) {
+            used = minute % 5 == 0 ? 87 * PERCENT : used;
+            write(ROOT, "/registry/pods/one", PERCENT);
+            clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        }
     }
 }

@@ -99,7 +99,7 @@ final class ServiceFlags {
                                 "auto-maintenance",
                                 BOOL,
                                 "true",
-                                "Compact when room is short, and end the alarm NOSPACE when there is room."),
+                                "When room is short: compact, refuse heavy writers first, and end the alarm."),
                         flag("compaction-batch-limit", INT, "0", "Revisions removed in one step of a compaction."),
                         flag("compaction-sleep-interval", DURATION, "0s", "Pause between two steps."),
                         flag("unsafe-no-fsync", BOOL, "false", "Don't wait for the disk; data may be lost."),

@@ -81,8 +81,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.quota = new QuotaEnforcer(
                 member,
                 options.storage().quotaBytes().orElse(0),
-                componentOptions.memory().keyBytes());
-        Future<?> unused = pools.timer().scheduleWithFixedDelay(quota::checkMemory, 1, 1, TimeUnit.SECONDS);
+                componentOptions.memory().keyBytes(),
+                options.storage().compaction().autoMaintenance());
         ResponseMemoryBudget responseMemory = new ResponseMemoryBudget(context.callMemory());
         this.kv = new KvOperations(
                 member,

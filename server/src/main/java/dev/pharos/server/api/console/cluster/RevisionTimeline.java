@@ -27,6 +27,8 @@ public final class RevisionTimeline {
     /** A time is reported if it is off by less than this, or by less than a twentieth of its age. */
     private static final long TOLERANCE_MILLIS = 5_000;
 
+    private static final long MAX_CLOCK_ERROR_MILLIS = 600_000;
+
     /** The revisions after the previous period, up to this one, were applied between these two times. */
     private record Period(long revision, long startMillis, long endMillis) {}
 
@@ -78,6 +80,9 @@ public final class RevisionTimeline {
 
     /** Notes that the store is at this revision now. Blocks for a small write. */
     synchronized void sample(long revision, long nowMillis) {
+        if (lastSampleMillis - nowMillis > MAX_CLOCK_ERROR_MILLIS) {
+            forgetFuture(nowMillis);
+        }
         long start = lastSampleMillis;
         lastSampleMillis = Math.max(start, nowMillis);
         if (revision <= lastRevision()) {
@@ -88,6 +93,14 @@ public final class RevisionTimeline {
             thin();
         }
         save();
+    }
+
+    /** The clock was ahead. Its times would keep all later revisions from ever being old enough for a compaction. */
+    private void forgetFuture(long nowMillis) {
+        periods.replaceAll(period -> new Period(
+                period.revision(), Math.min(period.startMillis(), nowMillis), Math.min(period.endMillis(), nowMillis)));
+        lastSampleMillis = nowMillis;
+        isFileCurrent = false;
     }
 
     /** Merges neighbours that together span a small fraction of their age, until a quarter of the timeline is free. */

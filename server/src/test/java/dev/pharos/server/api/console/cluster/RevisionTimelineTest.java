@@ -86,4 +86,15 @@ class RevisionTimelineTest {
         assertThat(timeline.revisionAt(second(4))).hasValue(40);
         assertThat(open(60).revisionAt(second(5))).hasValue(60);
     }
+
+    @Test
+    void a_clock_that_was_far_ahead_leaves_no_times_in_the_future() {
+        RevisionTimeline timeline = open(0);
+        timeline.sample(10, second(1));
+        timeline.sample(20, second(1_000_000));
+        timeline.sample(30, second(3));
+
+        assertThat(open(30).revisionAt(second(3))).hasValue(30);
+        assertThat(timeline.revisionAt(second(2))).hasValue(10);
+    }
 }
