@@ -1,19 +1,31 @@
 package dev.pharos.agent.registration;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
+import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The instances whose checks fail on this machine. The registry may be away or refuse the change, and this agent still
  * knows better. Thread-safe.
  */
 public final class FailingInstances {
-    private final Map<Key, Failure> failures = new ConcurrentHashMap<>();
+    private static final int MAX_INSTANCES = 10_000;
 
-    /** @param host tells the instance from one in another site that has the same id */
-    private record Failure(String host, String reason) {}
+    private final Map<Key, Failure> failures = Caffeine.newBuilder()
+            .maximumSize(MAX_INSTANCES)
+            .executor(Runnable::run)
+            .<Key, Failure>build()
+            .asMap();
+
+    /**
+     * A failed check.
+     *
+     * @param host tells the instance from one in another site that has the same id
+     * @param until registrations that start later are not meant
+     */
+    private record Failure(String host, String reason, Instant until) {}
 
     private record Key(String service, String id) {
         static Key of(ServiceInstance instance) {
@@ -24,7 +36,9 @@ public final class FailingInstances {
     /** Returns why an instance of the registry must get no calls; empty if nothing is known against it. */
     public String reasonAgainst(ServiceInstance registered) {
         Failure failure = failures.get(Key.of(registered));
-        return failure != null && failure.host().equals(registered.host())
+        return failure != null
+                        && failure.host().equals(registered.host())
+                        && !registered.registeredAt().isAfter(failure.until())
                 ? "failing, says this agent's check (" + failure.reason() + ")"
                 : "";
     }
@@ -32,13 +46,15 @@ public final class FailingInstances {
     /** Notes the status that the checks have given an instance. */
     void set(ServiceInstance instance, String reason) {
         if (instance.status() == InstanceStatus.FAILING) {
-            failures.put(Key.of(instance), new Failure(instance.host(), reason));
+            failures.put(Key.of(instance), new Failure(instance.host(), reason, Instant.MAX));
         } else {
-            remove(instance);
+            failures.remove(Key.of(instance));
         }
     }
 
-    void remove(ServiceInstance instance) {
-        failures.remove(Key.of(instance));
+    /** The registry may not learn of the deregistration for a while, so a failing instance stays ruled out. */
+    void onDeregistered(ServiceInstance instance) {
+        failures.computeIfPresent(
+                Key.of(instance), (key, last) -> new Failure(last.host(), last.reason(), Instant.now()));
     }
 }

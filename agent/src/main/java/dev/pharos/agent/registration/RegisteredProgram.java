@@ -134,7 +134,7 @@ final class RegisteredProgram {
         stop();
         Registration current = registration;
         if (current != null) {
-            failing.remove(current.instance());
+            failing.onDeregistered(current.instance());
             current.setStatus(InstanceStatus.DRAINING);
             background.execute(current::close);
         }

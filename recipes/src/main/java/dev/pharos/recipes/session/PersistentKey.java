@@ -184,7 +184,7 @@ public final class PersistentKey implements AutoCloseable {
      * store is full. The key may then be missing, or have an older value. It is still tried every few seconds.
      */
     public synchronized Optional<String> refusal() {
-        return lease == null ? session.refusal() : writeRefusal.filter(reason -> state != PersistentKeyState.PRESENT);
+        return lease == null ? session.refusal() : writeRefusal.filter(reason -> state == PersistentKeyState.PENDING);
     }
 
     /**
