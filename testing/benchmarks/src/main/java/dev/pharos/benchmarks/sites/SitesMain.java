@@ -55,9 +55,9 @@ public final class SitesMain {
 
     public static void main(String[] arguments) throws Exception {
         Options options = Options.read(List.of(arguments), NAMES);
-        OUT.println("| copied by | changes/s, first round | second round | behind at its end, ms"
+        OUT.println("| copied by | changes/s, first round | second | third | behind at its end, ms"
                 + " | a single change, median ms | longest |");
-        OUT.println("|---|---|---|---|---|---|");
+        OUT.println("|---|---|---|---|---|---|---|");
         for (boolean isLink : List.of(true, false)) {
             Path folder = Files.createTempDirectory(
                             Files.createDirectories(Path.of(options.text("work", "target"))), "sites")
@@ -90,6 +90,7 @@ public final class SitesMain {
                             "--endpoints=" + near,
                             "--import=a=" + line.url(),
                             "--data-dir=" + folder.resolve("agent"),
+                            "--import-max-bytes=134217728",
                             "--dns-addr=off",
                             "--http-addr=off",
                             "--listen-addr=off")
@@ -120,12 +121,14 @@ public final class SitesMain {
         double[] single = singleChanges();
         Round first = round("first");
         Round second = round("second");
+        Round third = round("third");
         return String.format(
                 Locale.ROOT,
-                "%,.0f | %,.0f | %s | %.0f | %.0f",
+                "%,.0f | %,.0f | %,.0f | %s | %.0f | %.0f",
                 first.rate(),
                 second.rate(),
-                second.behind(),
+                third.rate(),
+                third.behind(),
                 single[single.length / 2],
                 single[single.length - 1]);
     }
