@@ -74,6 +74,8 @@ final class RegistrationReporter {
         }
         if (current.state() != reportedState) {
             reportedState = current.state();
+            // The refusal has explained the wait.
+            hasWarned |= reportedState == RegistrationState.REFUSED;
             print(current, text(current));
         } else if (reportedState == RegistrationState.PENDING
                 && !hasWarned
