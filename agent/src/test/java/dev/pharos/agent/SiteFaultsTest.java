@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three sites import from each other over slow lines, while faults strike. Site a has three members. Whenever a checkpoint is complete,
- * its copy must equal the source at that revision.
+ * Three sites import from each other over slow lines, while faults strike. Site a has three members. Whenever a
+ * checkpoint is complete, its copy must equal the source at that revision.
  */
 @Timeout(900)
 @Tag("nightly")

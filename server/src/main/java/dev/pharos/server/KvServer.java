@@ -222,8 +222,7 @@ public final class KvServer implements AutoCloseable {
         network.attach(peerStatistics.measuring(member.node()));
         joinCluster(peerClient);
         followAuthentication();
-        startLeaderTasks(apis.services(), membership, peerHashes);
-        apis.startMaintenance(console.monitor());
+        startBackgroundTasks(apis, console, membership, peerHashes);
         warmUp.await();
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
@@ -421,12 +420,14 @@ public final class KvServer implements AutoCloseable {
                 .start(pools.timer(), options.diagnostics().downgradeCheckInterval());
     }
 
-    /** Starts what a member does only while it leads, and the leadership transfer before it stops. */
-    private void startLeaderTasks(
-            GrpcServiceSet services, PeerMembershipSync membership, PeerHashCollector peerHashes) {
+    /** Starts the care of the store, and prepares the leadership transfer before a stop. */
+    private void startBackgroundTasks(
+            ClientApiFactory apis, WebConsole console, PeerMembershipSync membership, PeerHashCollector peerHashes) {
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
-        AutoCompactionTask.start(options.storage().compaction().retention(), services.kv(), pools.timer(), log);
+        AutoCompactionTask.start(
+                options.storage().compaction().retention(), apis.services().kv(), pools.timer(), log);
+        apis.startMaintenance(console.monitor());
     }
 
     private ClientEndpoints openClientEndpoints(

@@ -88,7 +88,7 @@ final class SourceFeed implements WatchListener, AutoCloseable {
         return items.isEmpty();
     }
 
-    /** Starts the time that {@link #isFallingBehind} counts. What has piled up since the feed was opened may take as long again. */
+    /** Starts the time for {@link #isFallingBehind}. What has piled up in a comparison may take as long again. */
     void startReplay() {
         long now = System.nanoTime();
         caughtUpNanos = now + (now - caughtUpNanos);
@@ -150,10 +150,8 @@ final class SourceFeed implements WatchListener, AutoCloseable {
     private static Ended endOf(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         if (cause instanceof TimeoutException) {
-            return new Ended(
-                    Optional.of(
-                            new LinkException(
-                                    "the source has sent no changes for a minute, although it has some; check the proxies on the way")));
+            return new Ended(Optional.of(
+                    new LinkException("the source has changes, but sends none; check the proxies on the way")));
         }
         return new Ended(cause instanceof CallFailedException call ? Optional.of(call) : Optional.empty());
     }

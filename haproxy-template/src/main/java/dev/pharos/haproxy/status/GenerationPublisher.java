@@ -73,7 +73,7 @@ public final class GenerationPublisher implements AutoCloseable {
     /**
      * Starts to wait for requests. Doesn't wait for the registry.
      *
-     * @param onChange called after a request has pinned or unpinned a generation, and if {@link #refusal} may have changed
+     * @param onChange called after a request has pinned or unpinned a generation, or the refusal has changed
      */
     public GenerationPublisher(Client client, String folder, String name, StateFolder state, Runnable onChange) {
         this.prefix = "pharos.haproxy/" + folder + "/" + name + "/";

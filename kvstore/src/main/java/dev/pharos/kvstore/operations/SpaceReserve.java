@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the last part of the quota for those who write little, so that one client can't raise the alarm NOSPACE for
- * all. There, a writer is refused if it has lately written more than twice what is free. So each flood leaves a third of
- * the room that it has found (dynamic thresholds, as in {@code FairBudget}).
+ * all. There, a writer is refused if it has lately written more than twice what is free. So each flood leaves a third
+ * of the room that it has found (dynamic thresholds, as in {@code FairBudget}).
  *
  * <p>It counts only what is written through this member, and only while the store is more than half full. Thread-safe.
  */
@@ -155,7 +155,8 @@ final class SpaceReserve {
         }
         String reason = "the store is " + 100 * after / quotaBytes + "% full, and the rest is kept for others: "
                 + writer + " has lately written " + (cause >> 10)
-                + " KiB or more. Delete keys and compact, or raise --quota-backend-bytes";
+                + " KiB or more. Stop it;"
+                + " then delete keys and compact, or raise --quota-backend-bytes";
         if (written.atNanos() - nextLogNanos >= 0) {
             nextLogNanos = written.atNanos() + LOG_INTERVAL_NANOS;
             LOG.log(System.Logger.Level.WARNING, "refusing writes: " + reason);

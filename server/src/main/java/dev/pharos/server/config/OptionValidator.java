@@ -157,7 +157,7 @@ final class OptionValidator {
                 "unknown auto-compaction-mode " + GoStrings.quote(mode));
         rejectIf(
                 values.duration("auto-compaction-min-retention").toSeconds() < 1,
-                "--auto-compaction-min-retention must be at least 1s; to turn compaction off, use --auto-maintenance=false");
+                "--auto-compaction-min-retention must be at least 1s; for no compaction, use --auto-maintenance=false");
     }
 
     private void checkGates() {

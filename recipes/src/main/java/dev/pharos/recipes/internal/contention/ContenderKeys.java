@@ -143,7 +143,7 @@ final class ContenderKeys implements SessionListener {
         return RetryingCall.start(client(), mayRetry, () -> send(txn)).thenApply(RetryResult::value);
     }
 
-    /** Sends the transaction once, and completes on the network thread. After the end of the lease, reports its loss. */
+    /** Sends once, and completes on the network thread. A failure after the lease's end is reported as its loss. */
     CompletableFuture<TxnResult> send(Txn txn) {
         return client().kv().async().send(txn).exceptionallyCompose(failure -> {
             ambiguous = true;

@@ -88,7 +88,7 @@ public final class ApplyMetricsRecorder implements ApplyListener {
                         .with(
                                 "effect",
                                 request.getAlarm() == AlarmType.NOSPACE
-                                        ? "puts and new leases are refused until there is room; see \"The alarm NOSPACE\" in the guide to operations"
+                                        ? "puts and new leases are refused; delete keys and compact, or raise the quota"
                                         : "requests for keys are refused until the alarm is disarmed")
                         .write();
             }
