@@ -3,6 +3,7 @@ package dev.pharos.kvstore.backend;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -59,8 +60,26 @@ public final class Backend implements RowReader, AutoCloseable {
         }
     }
 
+    /**
+     * Verifies the checksums of a store that isn't in use, and lets the caller read its rows. Changes nothing.
+     *
+     * @throws BackendException if it is damaged
+     */
+    public static <T> T readVerified(Path folder, Function<RowReader, T> reading) {
+        loadNativeLibrary();
+        try (RocksOptions options = new RocksOptions(BackendOptions.defaults());
+                ReadOptions read = new ReadOptions()) {
+            RocksDatabase database = RocksDatabase.openVerified(folder, options);
+            try {
+                return reading.apply(new RocksRowReader(database, read));
+            } finally {
+                database.close();
+            }
+        }
+    }
+
     /** Loads RocksDB's native library: from {@code java.library.path} if it is there, otherwise from the jar. */
-    private static void loadNativeLibrary() {
+    public static void loadNativeLibrary() {
         try {
             RocksDB.loadLibrary();
         } catch (UnsatisfiedLinkError | RuntimeException missing) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -48,26 +49,51 @@ final class RocksDatabase {
 
     static RocksDatabase open(Path folder, RocksOptions rocksOptions) {
         requireStoreOrEmpty(folder);
+        RocksDatabase opened = open(folder, rocksOptions, RocksDB::open);
+        try {
+            opened.checkFormat(folder, true);
+        } catch (BackendException refused) {
+            opened.close();
+            throw refused;
+        }
+        return opened;
+    }
+
+    /** Opens a store without changing its files, and reads all of them. */
+    static RocksDatabase openVerified(Path folder, RocksOptions rocksOptions) {
+        RocksDatabase opened = open(folder, rocksOptions, RocksDB::openReadOnly);
+        try {
+            opened.checkFormat(folder, false);
+            opened.rocks.verifyChecksum();
+            return opened;
+        } catch (RocksDBException | BackendException damage) {
+            opened.close();
+            throw new BackendException("the store in " + folder + " can't be used: " + damage.getMessage(), damage);
+        }
+    }
+
+    private interface Opener {
+        RocksDB open(
+                DBOptions options,
+                String folder,
+                List<ColumnFamilyDescriptor> families,
+                List<ColumnFamilyHandle> handles)
+                throws RocksDBException;
+    }
+
+    private static RocksDatabase open(Path folder, RocksOptions rocksOptions, Opener opener) {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(DEFAULT_FAMILY, rocksOptions.smallFamily()));
         for (ColumnFamily family : ColumnFamily.values()) {
             descriptors.add(new ColumnFamilyDescriptor(family.nameBytes(), rocksOptions.family(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        RocksDatabase opened;
         try {
-            opened = new RocksDatabase(
-                    RocksDB.open(rocksOptions.database(), folder.toString(), descriptors, handles), handles);
+            return new RocksDatabase(
+                    opener.open(rocksOptions.database(), folder.toString(), descriptors, handles), handles);
         } catch (RocksDBException failed) {
             throw new BackendException("the store in " + folder + " can't be opened: " + failed.getMessage(), failed);
         }
-        try {
-            opened.checkFormat(folder);
-        } catch (BackendException refused) {
-            opened.close();
-            throw refused;
-        }
-        return opened;
     }
 
     RocksDB rocks() {
@@ -137,11 +163,13 @@ final class RocksDatabase {
         }
     }
 
-    private void checkFormat(Path folder) {
+    private void checkFormat(Path folder, boolean mayWrite) {
         try {
             byte[] found = rocks.get(handle(ColumnFamily.META), FORMAT_KEY);
             if (found == null) {
-                writeFormat(folder);
+                if (mayWrite) {
+                    writeFormat(folder);
+                }
                 return;
             }
             String format = new String(found, UTF_8);

@@ -5,6 +5,8 @@ import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.storage.disk.DiskLock;
+import dev.pharos.raft.storage.recovery.WalRecovery;
+import dev.pharos.raft.storage.snapshot.SnapshotStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +118,20 @@ public final class DataDir {
     }
 
     /**
+     * Reads the whole log of a member, and changes nothing.
+     *
+     * @throws dev.pharos.raft.storage.disk.StorageException if it is damaged
+     */
+    public WalRecovery.Extent verifyLog() {
+        return WalRecovery.verify(new ReadOnlyDisk(log), new SnapshotStore(new ReadOnlyDisk(snapshots())));
+    }
+
+    /** Returns whether the database of another member's snapshot waits to be installed. */
+    public boolean hasReceivedSnapshot(long index) {
+        return Files.exists(receivedDatabase(index));
+    }
+
+    /**
      * Returns the restored backup from which this member was created, whether it is imported or not, until the member
      * has seen another one. Changes nothing.
      */
@@ -157,6 +173,16 @@ public final class DataDir {
         if (content instanceof Broken broken) {
             throw new UnusableDataDirException(broken.reason());
         }
+    }
+
+    /** Returns whether a disk needs an operator: with less than a gigabyte free, or a quarter of a small one. */
+    public static boolean isNearlyFull(long freeBytes, long totalBytes) {
+        return freeBytes < Math.min(1L << 30, totalBytes / 4);
+    }
+
+    /** The file in which this member notes when it last sent a backup. */
+    public Path lastBackup() {
+        return member().resolve("last-backup");
     }
 
     /** The file in which the console notes when this member applied which revision. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backend.BackendException;
-import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BoltDatabaseException;
@@ -24,8 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out what a data directory contains. Only reads; but to check a store whose log is missing, it opens RocksDB,
- * which may rewrite its own files without changing the content.
+ * Finds out what a data directory contains. Only reads.
  */
 final class DataDirInspector {
     private static final byte[] APPLIED_INDEX = "consistent_index".getBytes(UTF_8);
@@ -96,7 +94,7 @@ final class DataDirInspector {
             return "; if the log is in a separate directory, pass it with --wal-dir";
         }
         boolean found = !SegmentFinder.find(new ReadOnlyDisk(dir.defaultLog())).isEmpty();
-        return found ? "; there is a log in " + dir.defaultLog() + ": start without --wal-dir" : "";
+        return found ? "; there is a log in " + dir.defaultLog() + ": start without --wal-dir" : "; check --wal-dir";
     }
 
     /**
@@ -108,9 +106,7 @@ final class DataDirInspector {
         if (!flushed) {
             return false;
         }
-        try (Backend store = Backend.open(dir.store(), BackendOptions.defaults())) {
-            return store.get(ColumnFamily.META, APPLIED_INDEX) != null;
-        }
+        return Backend.readVerified(dir.store(), rows -> rows.get(ColumnFamily.META, APPLIED_INDEX) != null);
     }
 
     private DataDirContent withoutDatabase(List<SegmentName> segments) {
@@ -146,7 +142,7 @@ final class DataDirInspector {
     private String advice() {
         return dir.root()
                 + " belongs to an etcd member, and Pharos can't use its files directly. To migrate the data, run"
-                + " `etcdctl snapshot save FILE` against the running etcd; then, for each member, run `etcdctl snapshot"
+                + " `etcdctl snapshot save FILE` against the running etcd; then, for each member, run `etcdutl snapshot"
                 + " restore FILE --data-dir NEW-DIR --name NAME --initial-cluster NAME=PEER-URL,..."
                 + " --initial-advertise-peer-urls PEER-URL` and start on NEW-DIR with the same name and peer URL.";
     }

@@ -163,7 +163,7 @@ class DataDirInspectorTest {
                 .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining(root.toString())
                 .hasMessageContaining("etcdctl snapshot save FILE")
-                .hasMessageContaining("etcdctl snapshot restore FILE --data-dir NEW-DIR --name NAME")
+                .hasMessageContaining("etcdutl snapshot restore FILE --data-dir NEW-DIR --name NAME")
                 .hasMessageContaining("--initial-advertise-peer-urls PEER-URL");
         assertThat(DirectoryContentHash.of(root)).isEqualTo(before);
     }

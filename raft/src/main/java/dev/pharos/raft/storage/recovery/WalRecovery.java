@@ -33,6 +33,24 @@ public final class WalRecovery {
         }
     }
 
+    /** The entries from a log's newest snapshot to its end. */
+    public record Extent(long snapshotIndex, long lastIndex) {}
+
+    /**
+     * Reads all segments of a log and its newest snapshot, and repairs nothing. A torn end is no damage.
+     *
+     * @throws StorageException if something is damaged
+     */
+    public static Extent verify(Disk disk, SnapshotStore snapshots) {
+        List<SegmentName> segments = SegmentFinder.find(disk);
+        WalSummary summary = new WalSummary(segments);
+        new WalScanner(disk, segments, summary).run();
+        EntryId start = snapshots.newestUsable(summary.markers()).at();
+        EntryCollector collector = new EntryCollector(start);
+        new WalScanner(disk, segmentsFrom(segments, start), collector).run();
+        return new Extent(start.index(), collector.last().index());
+    }
+
     /** Reads the log, repairs its end if a crash has torn it, and prepares it for appending. */
     public RecoveredLog run() {
         List<EntryId> stored = snapshots.stored();
@@ -46,14 +64,14 @@ public final class WalRecovery {
      */
     private Optional<RecoveredLog> recover(EntryId oldest) {
         WalSummary summary = new WalSummary(segments);
-        ScanEnd end = new WalScanner(disk, segmentsFrom(oldest), summary).run();
+        ScanEnd end = new WalScanner(disk, segmentsFrom(segments, oldest), summary).run();
         Snapshot snapshot = snapshots.newestUsable(summary.markers());
         return snapshot.at().index() < oldest.index() ? Optional.empty() : Optional.of(recover(summary, end, snapshot));
     }
 
     private RecoveredLog recover(WalSummary summary, ScanEnd end, Snapshot snapshot) {
         EntryCollector collector = new EntryCollector(snapshot.at());
-        new WalScanner(disk, segmentsFrom(snapshot.at()), collector).run();
+        new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
         HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end);
 
         SegmentFinder.removeUnfinished(disk);
@@ -66,7 +84,7 @@ public final class WalRecovery {
     }
 
     /** The first index of a segment is the one after the end of the log when the segment began. */
-    private List<SegmentName> segmentsFrom(EntryId start) {
+    private static List<SegmentName> segmentsFrom(List<SegmentName> segments, EntryId start) {
         int from = segments.size() - 1;
         while (from > 0 && segments.get(from).firstIndex() > start.index()) {
             from--;
