@@ -74,13 +74,16 @@ final class ClientBuilderTest {
                 .endpoints(List.of(Requests.unusedEndpoint()))
                 .callTimeout(Duration.ofMillis(100))
                 .build()) {
-            CompletableFuture<Void> wrong = client.rpc()
-                    .kv()
-                    .range(Requests.range("a"), Duration.ofMillis(10))
-                    .handle((answer, failure) -> {
-                        client.kv().put("a", "");
-                        return null;
-                    });
+            Thread caller = Thread.currentThread();
+            CompletableFuture<Boolean> wrong;
+            // If the call has failed before the handler is added, that runs on this thread.
+            do {
+                wrong = client.rpc()
+                        .kv()
+                        .range(Requests.range("a"), Duration.ofMillis(10))
+                        .handle((answer, failure) -> Thread.currentThread().equals(caller)
+                                || client.kv().put("a", "") == null);
+            } while (wrong.exceptionally(rejected -> false).join());
             assertThat(wrong)
                     .failsWithin(Duration.ofSeconds(30))
                     .withThrowableThat()

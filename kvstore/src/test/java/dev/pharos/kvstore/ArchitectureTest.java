@@ -53,8 +53,10 @@ final class ArchitectureTest {
                     "datadir",
                     "apply")
             .allow("proposal", "auth", "model", "apply")
+            .allow("quota", "model", "index", "mvcc", "mvcc.read", "lease", "auth", "apply", "proposal")
             .allow(
                     "operations",
+                    "quota",
                     "index",
                     "mvcc.read",
                     "v2store",

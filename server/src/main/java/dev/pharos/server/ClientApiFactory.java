@@ -8,10 +8,11 @@ import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.server.api.console.WebConsole;
 import dev.pharos.server.api.console.cluster.ClusterMonitor;
-import dev.pharos.server.api.console.cluster.DeletionLog;
+import dev.pharos.server.api.console.cluster.DataComparison;
 import dev.pharos.server.api.console.cluster.MemberReporter;
 import dev.pharos.server.api.console.page.LeaseExpiries;
 import dev.pharos.server.api.console.page.PageRenderer;
+import dev.pharos.server.api.console.usage.ClusterUsage;
 import dev.pharos.server.api.grpc.AuthInterceptor;
 import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
 import dev.pharos.server.api.grpc.LeaderRequiredInterceptor;
@@ -33,8 +34,10 @@ import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.ServiceContext;
 import dev.pharos.server.process.telemetry.SlowRequestLog;
+import dev.pharos.wire.internal.budget.Tenant;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -51,22 +54,24 @@ record ClientApiFactory(
         return context.componentOptions().options();
     }
 
-    GrpcServerConfig createGrpc(WatchHub watchHub, ServerLog log) {
+    GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, ServerLog log) {
+        List<ServerServiceDefinition> definitions = new ArrayList<>(services.definitions());
+        definitions.add(console.grpcService());
         metrics.grpc()
-                .track(services.definitions().stream()
+                .track(definitions.stream()
                         .map(ServerServiceDefinition::getServiceDescriptor)
                         .toList());
         metrics.grpc().onSlowCall(options().diagnostics().slowRequestThreshold(), new SlowRequestLog(log));
         return new GrpcServerConfig(
-                services.definitions(),
-                createInterceptors(watchHub),
+                definitions,
+                createInterceptors(definitions, watchHub),
                 List.of(metrics.grpc()),
                 ResponseLimits.defaults(context.pools().readers()),
                 options().service().limits().maxTxnOps());
     }
 
     /** Also starts the detector that ends the streams which require a leader when there is none. */
-    private List<ServerInterceptor> createInterceptors(WatchHub watchHub) {
+    private List<ServerInterceptor> createInterceptors(List<ServerServiceDefinition> definitions, WatchHub watchHub) {
         LeaderRequiredInterceptor leaderRequired = new LeaderRequiredInterceptor();
         Runnable onLeaderLost = () -> {
             watchHub.leaderLost();
@@ -80,11 +85,12 @@ record ClientApiFactory(
                 new ClientMetadataInterceptor(hasLeader),
                 leaderRequired,
                 new AuthInterceptor(
-                        services.definitions(),
+                        definitions,
                         member,
                         context.authenticator(),
                         auditLog,
-                        new AuthInterceptor.Limits(options().service().limits().maxTxnOps(), context.callMemory())));
+                        new AuthInterceptor.Limits(options().service().limits().maxTxnOps(), context.callMemory()),
+                        context.traffic()));
     }
 
     /** Also starts the expiry of v2 keys, which other members may have written even if this one serves no v2 API. */
@@ -119,6 +125,8 @@ record ClientApiFactory(
                 : Optional.empty();
         AutoMaintenance maintenance = new AutoMaintenance(member, services.quota(), history, System.nanoTime());
         monitor.start(() -> {
+            context.traffic().advance(System.nanoTime());
+            context.quotas().recount();
             services.quota().checkMemory();
             if (compaction.autoMaintenance()) {
                 maintenance.check(System.nanoTime());
@@ -126,18 +134,28 @@ record ClientApiFactory(
         });
     }
 
-    WebConsole createConsole(DataDir dataDir, MemberTls tls, PeerClient peers, DeletionLog deletions) {
-        MemberReporter reporter = new MemberReporter(
-                member,
-                dataDir.root(),
-                services.quota().quotaBytes(),
-                tls,
-                metrics.grpc().latencies());
+    WebConsole createConsole(DataDir dataDir, MemberTls tls, StoreObservers observers) {
+        PeerClient peers = context.peers();
+        MemberReporter reporter = new MemberReporter(member, options(), services.quota(), tls, metrics);
         ClusterMonitor monitor =
                 new ClusterMonitor(member, reporter, peers, context.reachability(), dataDir.timeline());
+        ClusterUsage usage = new ClusterUsage(
+                member,
+                context.traffic(),
+                observers.hub(),
+                context.quotas(),
+                peers,
+                context.pools().readers().of(Tenant.SERVER));
         return new WebConsole(new WebConsole.Context(
                 options(),
-                new PageRenderer.Sources(member, monitor, deletions, new LeaseExpiries(member, services.leases())),
+                new PageRenderer.Sources(
+                        member,
+                        monitor,
+                        observers.deletions(),
+                        new LeaseExpiries(member, services.leases()),
+                        usage,
+                        new DataComparison(member, monitor, peers),
+                        metrics::text),
                 context.authenticator(),
                 auditLog,
                 context.componentOptions().memory().consoleResponseBytes()));

@@ -24,7 +24,6 @@ import dev.pharos.kvstore.watch.WatchHubContext;
 import dev.pharos.raft.node.RaftNode;
 import dev.pharos.raft.storage.record.LogIdentity;
 import dev.pharos.server.api.console.WebConsole;
-import dev.pharos.server.api.console.cluster.DeletionLog;
 import dev.pharos.server.api.gateway.ResponseMemoryLimiter;
 import dev.pharos.server.api.http.HttpRouter.Monitoring;
 import dev.pharos.server.api.v2.V2Api;
@@ -71,6 +70,7 @@ import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
+import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.process.ClientEndpoints;
 import dev.pharos.server.process.ClientEndpoints.HttpServices;
 import dev.pharos.server.process.GrpcServiceSet;
@@ -122,14 +122,13 @@ public final class KvServer implements AutoCloseable {
     private final WorkerPools pools;
     private final ReceivedSnapshotFiles receivedSnapshots;
     private final ActiveStore store;
-    private final WatchHub watchHub;
+    private final StoreObservers observers;
     private final EventLoops eventLoops;
 
     /** Apart from those of clients: each hop of Raft would otherwise wait for all requests that have arrived. */
     private final EventLoops peerLoops;
 
     private final V2PeerStatistics peerStatistics = new V2PeerStatistics();
-    private final DeletionLog deletions = new DeletionLog();
     private final MemberContext member;
     private final Authenticator authenticator;
     private final ClientEndpoints clientEndpoints;
@@ -196,7 +195,7 @@ public final class KvServer implements AutoCloseable {
                 initialBootstrap.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
-        this.watchHub = resources.register(startWatchHub());
+        this.observers = StoreObservers.of(store, resources.register(startWatchHub()), metrics, options);
         // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
 
@@ -215,7 +214,7 @@ public final class KvServer implements AutoCloseable {
 
         this.authenticator = resources.register(new Authenticator(member, options.security(), log));
         ClientApiFactory apis = createServices(membership, peerClient);
-        WebConsole console = resources.register(apis.createConsole(dataDir, tls, peerClient, deletions));
+        WebConsole console = resources.register(apis.createConsole(dataDir, tls, observers));
         MemberHealthAdapter health = createHealth();
         openPeerEndpoints(console.withReports(apis.services().peerApi()), health, network);
         restoreCheck.awaitRestoredPeer();
@@ -369,11 +368,10 @@ public final class KvServer implements AutoCloseable {
                 store.state(),
                 MetricsBindings.instrument(store, metrics),
                 new Listeners(
-                        watchHub,
+                        observers,
                         leadership,
-                        applyMetrics
-                                .andThen(deletions.observer(
-                                        store.replicatedState().store().revision()))
+                        observers
+                                .after(applyMetrics, store.history().revision())
                                 .andThen((request, result) -> logins.accept(request, result)),
                         membership::follow),
                 componentOptions.membershipRules());
@@ -395,8 +393,10 @@ public final class KvServer implements AutoCloseable {
                 membership,
                 peerClient,
                 authenticator,
-                componentOptions.callBudget(new OverdraftReporter(log, metrics.security().shareRefusals)));
-        GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, watchHub, context));
+                componentOptions.callBudget(new OverdraftReporter(log, metrics.security().shareRefusals)),
+                observers.quotas(),
+                new TrafficMeter(System.nanoTime(), metrics.security().refusals::increment));
+        GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, observers.hub(), context));
         return new ClientApiFactory(member, services, context, metrics, auditLog);
     }
 
@@ -436,10 +436,11 @@ public final class KvServer implements AutoCloseable {
             WebConsole console,
             MemberHealthAdapter health,
             ResourceCloser clientResources) {
-        MetricsBindings.bind(metrics, member, options);
+        MetricsBindings.bind(metrics, member, componentOptions);
+        observers.registry().start(member);
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
-        GrpcServerConfig grpc = apis.createGrpc(watchHub, log);
+        GrpcServerConfig grpc = apis.createGrpc(observers.hub(), console, log);
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());

@@ -10,6 +10,7 @@ final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.server")
             .layers(
                     "observation.log",
+                    "observation.usage",
                     "config",
                     "observation.metrics.*",
                     "network.*",

@@ -3,14 +3,20 @@ package dev.pharos.server;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static dev.pharos.server.LocalClusterClient.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
+import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
@@ -26,6 +32,9 @@ import java.time.Duration;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +73,8 @@ final class AutoMaintenanceTest {
         revisions.put(Long.MIN_VALUE, 0L);
         maintenance = new AutoMaintenance(
                 member,
-                new QuotaEnforcer(member, QUOTA, heapShareBytes, false),
+                new QuotaEnforcer(
+                        member, QUOTA, heapShareBytes, false, new TenantQuotas(member::applied, System::nanoTime)),
                 Optional.of(new History(HOUR, this::revisionOfAnHourAgo)),
                 nowNanos);
     }
@@ -221,6 +231,37 @@ final class AutoMaintenanceTest {
         for (int i = 0; i < 100; i++) {
             assertThat(write("discovery/orders/instances/" + i, 300)).isEqualTo(FINE);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void a_flood_of_leases_is_refused_before_the_memory_is_full() throws InterruptedException {
+        start(1, "--unsafe-no-fsync");
+        QuotaEnforcer quota =
+                new QuotaEnforcer(member, 0, 10 << 20, true, new TenantQuotas(member::applied, System::nanoTime));
+        LeaseOperations leases = new LeaseOperations(member, null, quota, null);
+        LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
+        Function<String, CompletableFuture<?>> grant =
+                user -> leases.grant(Caller.ANONYMOUS, new Tenant(Tenant.Kind.USER, user), lease)
+                        .toCompletableFuture();
+
+        assertThatThrownBy(() -> {
+                    while (true) {
+                        CompletableFuture.allOf(Stream.generate(() -> grant.apply("leaky"))
+                                        .limit(500)
+                                        .toArray(CompletableFuture<?>[]::new))
+                                .join();
+                    }
+                })
+                .cause()
+                .isInstanceOfSatisfying(
+                        RequestRejectedException.class,
+                        refusal -> assertThat(refusal.advice())
+                                .startsWith("the memory for keys and leases is 8")
+                                .contains("leaky"));
+
+        grant.apply("orders").join();
+        assertThat(alarms()).isZero();
     }
 
     @Test

@@ -51,6 +51,24 @@ class CorruptMemberTest {
     }
 
     @Test
+    void the_doctor_names_a_corrupt_member_and_raises_no_alarm() throws Exception {
+        try (LocalCluster cluster = start()) {
+            LocalServer corrupt = corruptOneFollower(cluster);
+            corrupt.start();
+            String removal =
+                    "etcdctl member remove " + Long.toHexString(corrupt.server().memberId());
+
+            for (LocalServer asked : List.of(cluster.leader(), corrupt)) {
+                Await.until(
+                        "the doctor's page has it",
+                        () -> HttpPage.get(asked, "/ui/api/doctor").body().contains(removal));
+                assertThat(HttpPage.get(asked, "/ui/api/doctor").body()).containsOnlyOnce("data-differs");
+                assertThat(HttpPage.get(asked, "/health").status()).isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
     void the_periodic_check_finds_a_corrupt_member_and_stops_writes() throws Exception {
         try (LocalCluster cluster = start("--corrupt-check-time=200ms")) {
             LocalServer corrupt = corruptOneFollower(cluster);

@@ -1,6 +1,7 @@
 package dev.pharos.client.model;
 
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.internal.text.DurationText;
 import io.grpc.Status;
 import java.time.Duration;
@@ -141,7 +142,7 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     public boolean isTransient() {
         return switch (code) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, ABORTED, INTERNAL, UNKNOWN -> true;
-            default -> is(EtcdError.TOO_MANY_REQUESTS);
+            default -> is(EtcdError.TOO_MANY_REQUESTS) || text.startsWith(Quota.RATE_EXCEEDED);
         };
     }
 

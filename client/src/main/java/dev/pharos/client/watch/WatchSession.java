@@ -10,6 +10,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchOptions.Option;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.List;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchSession {
     private static final long RETRY_MILLIS = 100;
     private static final int JITTER_MILLIS = 100;
+    private static final long QUOTA_RETRY_MILLIS = 2000;
 
     /** The first revision, at which a store is empty. */
     private static final long FIRST_REVISION = 1;
@@ -54,6 +56,8 @@ final class WatchSession {
 
     /** Of the stream on which the watch was last created. */
     private int streamGeneration;
+
+    private boolean isOverQuota;
 
     /** The open watch, or the last one. */
     private volatile BufferedWatch watch = new BufferedWatch(this, ClusterEpoch.UNKNOWN);
@@ -168,7 +172,9 @@ final class WatchSession {
         }
         watch.close();
         CallFailedException failure = notification.reason();
-        if (notification.isCompacted() || failure.code() == Status.Code.RESOURCE_EXHAUSTED) {
+        if (failure.description().startsWith(Quota.EXCEEDED)) {
+            onQuotaExceeded(failure);
+        } else if (notification.isCompacted() || failure.code() == Status.Code.RESOURCE_EXHAUSTED) {
             onEventsLost(failure);
         } else {
             retry(failure, this::openWatch);
@@ -191,6 +197,7 @@ final class WatchSession {
         }
         boolean isResumed = !created.complete(true) && generation != streamGeneration;
         streamGeneration = generation;
+        isOverQuota = false;
         if (isResumed) {
             listener.onResumed();
         }
@@ -334,6 +341,25 @@ final class WatchSession {
                 onFailure.accept(RangeSnapshotReader.failure(cause));
             }
         }));
+    }
+
+    /** A watch that a program relies on waits for room: after a reconnect, its own former self may have taken that. */
+    private void onQuotaExceeded(CallFailedException failure) {
+        if (!isOverQuota) {
+            isOverQuota = true;
+            System.getLogger(WatchSession.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "the watch of {0} is refused: {1}",
+                            options.keys(),
+                            failure.description());
+        }
+        if (startPolicy == WatchStartPolicy.ONE_CALL && !created.isDone()) {
+            end(failure);
+        } else {
+            CompletableFuture.delayedExecutor(QUOTA_RETRY_MILLIS, TimeUnit.MILLISECONDS, this::execute)
+                    .execute(this::openWatch);
+        }
     }
 
     private void retry(CallFailedException failure, Runnable step) {

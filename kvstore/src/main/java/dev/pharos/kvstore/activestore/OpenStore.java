@@ -35,6 +35,7 @@ record OpenStore(Backend backend, LoadedState state) {
             Backend backend, StoreOptions options, LeaseStore leases, ResponseHeaderFactory headerFactory) {
         AppliedStateReader reader = new AppliedStateReader(backend);
         leases.restore(reader.leases());
+        reader.forEachLeaseOwner(leases::assign);
         MvccStore store = MvccStore.open(backend, options, (key, lease) -> attach(key, lease, leases));
         AppliedStateWriter writer = new AppliedStateWriter(backend, store);
         ClusterState cluster = reader.cluster();

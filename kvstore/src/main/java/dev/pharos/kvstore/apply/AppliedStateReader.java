@@ -20,6 +20,7 @@ import dev.pharos.raft.codec.ProtoReader;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.statemachine.StateMachine.AppliedState;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.authpb.Role;
 import dev.pharos.wire.proto.authpb.User;
 import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
@@ -67,6 +68,18 @@ public final class AppliedStateReader {
             }
         });
         return leases;
+    }
+
+    /** Passes each lease whose user is known to a visitor. */
+    public void forEachLeaseOwner(BiConsumer<Long, Tenant> visitor) {
+        byte[] prefix = AppliedStateWriter.LEASE_OWNER;
+        forEach(ColumnFamily.META, (key, user) -> {
+            if (Arrays.mismatch(key, prefix) == prefix.length) {
+                visitor.accept(
+                        ByteBuffer.wrap(key).getLong(prefix.length),
+                        new Tenant(Tenant.Kind.USER, new String(user, UTF_8)));
+            }
+        });
     }
 
     public Set<Alarm> alarms() {

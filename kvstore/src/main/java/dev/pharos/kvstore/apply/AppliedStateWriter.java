@@ -37,6 +37,7 @@ public final class AppliedStateWriter
     static final byte[] AUTH_ENABLED = "authEnabled".getBytes(UTF_8);
     static final byte[] AUTH_REVISION = "authRevision".getBytes(UTF_8);
     static final byte[] DOWNGRADE = "downgrade".getBytes(UTF_8);
+    static final byte[] LEASE_OWNER = "leaseOwner/".getBytes(UTF_8);
     private static final byte[] REMOVED = "removed".getBytes(UTF_8);
     private static final byte[] EMPTY = {};
 
@@ -93,6 +94,23 @@ public final class AppliedStateWriter
     @Override
     public void deleteLease(long id) {
         store.stageRemoval(ColumnFamily.LEASE, bigEndian(id));
+    }
+
+    @Override
+    public void saveOwner(long id, String user) {
+        store.stage(ColumnFamily.META, ownerKey(id), user.getBytes(UTF_8));
+    }
+
+    @Override
+    public void deleteOwner(long id) {
+        store.stageRemoval(ColumnFamily.META, ownerKey(id));
+    }
+
+    private static byte[] ownerKey(long id) {
+        return ByteBuffer.allocate(LEASE_OWNER.length + Long.BYTES)
+                .put(LEASE_OWNER)
+                .putLong(id)
+                .array();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.apply;
 
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.lease.StoredLease;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseCheckpoint;
 import dev.pharos.wire.proto.etcdserverpb.LeaseCheckpointRequest;
@@ -27,7 +28,8 @@ final class LeaseCommands {
     /** Returns the result, or empty if the request is of another kind. */
     Optional<AppliedResult> execute(InternalRaftRequest request, CommandContext command) {
         if (request.hasLeaseGrant()) {
-            return Optional.of(grant(request.getLeaseGrant(), command));
+            return Optional.of(
+                    grant(request.getLeaseGrant(), request.getHeader().getUsername(), command));
         }
         if (request.hasLeaseRevoke()) {
             return Optional.of(revoke(request.getLeaseRevoke(), command));
@@ -38,9 +40,13 @@ final class LeaseCommands {
         return Optional.empty();
     }
 
-    private AppliedResult grant(LeaseGrantRequest request, CommandContext command) {
+    private AppliedResult grant(LeaseGrantRequest request, String user, CommandContext command) {
         StoredLease lease = leases.grant(request.getID(), request.getTTL());
         persistence.save(lease);
+        if (!user.isEmpty()) {
+            leases.assign(lease.id(), new Tenant(Tenant.Kind.USER, user));
+            persistence.saveOwner(lease.id(), user);
+        }
         return AppliedResult.of(LeaseGrantResponse.newBuilder()
                 .setHeader(command.header())
                 .setID(lease.id())
@@ -50,6 +56,9 @@ final class LeaseCommands {
 
     /** All keys of the lease are deleted in one revision, in key order. */
     private AppliedResult revoke(LeaseRevokeRequest request, CommandContext command) {
+        if (leases.hasOwner(request.getID())) {
+            persistence.deleteOwner(request.getID());
+        }
         for (Bytes key : leases.revoke(request.getID())) {
             command.txn().delete(KeyRange.single(key));
         }

@@ -7,4 +7,9 @@ public interface LeasePersistence {
     void save(StoredLease lease);
 
     void deleteLease(long id);
+
+    /** Stores the user that has asked for a lease. etcd's format has no place for it, so snapshots lack it. */
+    void saveOwner(long id, String user);
+
+    void deleteOwner(long id);
 }

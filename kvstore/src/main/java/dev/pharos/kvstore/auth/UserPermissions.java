@@ -59,6 +59,11 @@ public final class UserPermissions {
         return readable.partsOf(range);
     }
 
+    /** Returns the keys that this user may write, in order. */
+    public List<KeyRange> writableRanges() {
+        return writable.partsOf(KeyRange.all());
+    }
+
     /** Whether this user may read every key that the other one may. */
     public boolean readsAllOf(UserPermissions other) {
         return readable.coversAll(other.readable);

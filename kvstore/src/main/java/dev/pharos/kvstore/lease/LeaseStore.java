@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,6 +206,52 @@ public final class LeaseStore {
         synchronized (lock) {
             int slot = leases.find(id);
             return slot == LeaseTable.NONE ? Optional.empty() : Optional.of(leases.lease(slot));
+        }
+    }
+
+    /** Notes who has asked for a lease. Does nothing if the lease is gone, or has an owner. */
+    public void assign(long id, Tenant owner) {
+        synchronized (lock) {
+            int slot = leases.find(id);
+            if (slot != LeaseTable.NONE) {
+                leases.assign(slot, owner);
+            }
+        }
+    }
+
+    /**
+     * Returns whether it is known who has asked for a lease.
+     *
+     * @throws RequestRejectedException if there is no such lease
+     */
+    public boolean hasOwner(long id) {
+        synchronized (lock) {
+            return leases.hasOwner(slotOf(id));
+        }
+    }
+
+    public int countOf(Tenant owner) {
+        synchronized (lock) {
+            return leases.countOf(owner);
+        }
+    }
+
+    public List<LeaseCount> countsByOwner() {
+        synchronized (lock) {
+            return leases.countsByOwner();
+        }
+    }
+
+    /** Returns some of a tenant's leases that have no keys. */
+    public List<Long> withoutKeysOf(Tenant owner, int max) {
+        synchronized (lock) {
+            return leases.withoutKeysOf(owner, max);
+        }
+    }
+
+    public int countWithoutKeys() {
+        synchronized (lock) {
+            return leases.countWithoutKeys();
         }
     }
 

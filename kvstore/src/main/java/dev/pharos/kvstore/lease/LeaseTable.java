@@ -1,6 +1,12 @@
 package dev.pharos.kvstore.lease;
 
+import dev.pharos.wire.internal.budget.Tenant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The granted leases in flat arrays, with a hash index by id.
@@ -10,8 +16,8 @@ import java.util.Arrays;
 final class LeaseTable extends SlotHashTable {
     private static final int MIN_SLOTS = 16;
 
-    /** The size of a slot in the arrays of this class and, on the leader, of {@link LeaseDeadlines}. */
-    private static final long SLOT_BYTES = 44;
+    /** What a lease takes here and in {@link LeaseDeadlines} when the arrays have just grown. */
+    private static final long HEAP_BYTES_PER_LEASE = 84;
 
     private long[] ids = new long[MIN_SLOTS];
     /** 0 marks a free slot. */
@@ -21,19 +27,24 @@ final class LeaseTable extends SlotHashTable {
     /** The slot of the lease's first attached key; in a free slot, the next free one. */
     private int[] firstKeys = new int[MIN_SLOTS];
 
+    private @Nullable Owner[] owners = new Owner[MIN_SLOTS];
+    private final Map<Tenant, Owner> ownersByTenant = new HashMap<>();
+
     /** Slots from this one on have never been used. */
     private int used;
 
     private int firstFree = NONE;
+    private int withKeys;
 
     @Override
     int hashOf(int slot) {
         return hash(ids[slot]);
     }
 
+    /** Not the size of the arrays: they grow in leaps that would overrun any reserve, and they stay after a leak. */
     @Override
     long heapBytes() {
-        return super.heapBytes() + SLOT_BYTES * ids.length;
+        return HEAP_BYTES_PER_LEASE * size();
     }
 
     private static int hash(long id) {
@@ -69,9 +80,54 @@ final class LeaseTable extends SlotHashTable {
 
     void remove(int slot) {
         removeSlot(slot);
+        Owner owner = owners[slot];
+        owners[slot] = null;
+        if (owner != null && --owner.leases == 0) {
+            ownersByTenant.remove(owner.tenant);
+        }
         ttls[slot] = 0;
         firstKeys[slot] = firstFree;
         firstFree = slot;
+    }
+
+    /** Gives a lease its owner, unless it has one. */
+    void assign(int slot, Tenant tenant) {
+        if (owners[slot] == null) {
+            Owner owner = ownersByTenant.computeIfAbsent(tenant, Owner::new);
+            owner.leases++;
+            owner.withKeys += firstKeys[slot] == NONE ? 0 : 1;
+            owners[slot] = owner;
+        }
+    }
+
+    boolean hasOwner(int slot) {
+        return owners[slot] != null;
+    }
+
+    List<Long> withoutKeysOf(Tenant tenant, int max) {
+        List<Long> found = new ArrayList<>();
+        Owner owner = ownersByTenant.get(tenant);
+        for (int slot = 0; owner != null && slot < used && found.size() < max; slot++) {
+            if (owner.equals(owners[slot]) && firstKeys[slot] == NONE) {
+                found.add(ids[slot]);
+            }
+        }
+        return found;
+    }
+
+    int countWithoutKeys() {
+        return size() - withKeys;
+    }
+
+    int countOf(Tenant tenant) {
+        Owner owner = ownersByTenant.get(tenant);
+        return owner == null ? 0 : owner.leases;
+    }
+
+    List<LeaseCount> countsByOwner() {
+        return ownersByTenant.values().stream()
+                .map(owner -> new LeaseCount(owner.tenant, owner.leases, owner.leases - owner.withKeys))
+                .toList();
     }
 
     /** Returns the upper bound of the slots in use, exclusive. */
@@ -112,6 +168,12 @@ final class LeaseTable extends SlotHashTable {
     }
 
     void firstKey(int slot, int key) {
+        int change = (key == NONE ? 0 : 1) - (firstKeys[slot] == NONE ? 0 : 1);
+        withKeys += change;
+        Owner owner = owners[slot];
+        if (owner != null) {
+            owner.withKeys += change;
+        }
         firstKeys[slot] = key;
     }
 
@@ -126,6 +188,18 @@ final class LeaseTable extends SlotHashTable {
             ttls = Arrays.copyOf(ttls, length);
             remainings = Arrays.copyOf(remainings, length);
             firstKeys = Arrays.copyOf(firstKeys, length);
+            owners = Arrays.copyOf(owners, length);
+        }
+    }
+
+    /** A tenant, and the number of its leases. */
+    private static final class Owner {
+        final Tenant tenant;
+        int leases;
+        int withKeys;
+
+        Owner(Tenant tenant) {
+            this.tenant = tenant;
         }
     }
 }

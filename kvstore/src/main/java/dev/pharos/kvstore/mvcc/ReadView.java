@@ -70,6 +70,11 @@ public final class ReadView {
         return new RangeReader(snapshotFor(query), query).size();
     }
 
+    /** Returns the number of live keys in a range, in logarithmic time. */
+    public long count(KeyRange range) {
+        return snapshot.index().count(range);
+    }
+
     /** Returns the size of the first pairs of a range in a response; all pairs if the limit is 0 or less. */
     public long pairBytes(KeyRange range, long limit) {
         return snapshot.index().pairBytes(range, limit);

@@ -312,7 +312,7 @@ public final class KvOperations {
     }
 
     private <T extends Message> CompletionStage<T> propose(InternalRaftRequest.Builder request, Class<T> type) {
-        return member.propose(caller, request, type);
+        return quota.admitAndPropose(caller, tenant, request, type);
     }
 
     /** Adapts a view for read-only transactions. */

@@ -9,6 +9,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.LeaderForwarder.LeaderCall;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
@@ -54,19 +55,23 @@ public final class LeaseOperations {
     }
 
     /** Grants a lease and chooses its id if the request has none. */
-    public CompletionStage<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+    public CompletionStage<LeaseGrantResponse> grant(Caller caller, Tenant tenant, LeaseGrantRequest request) {
         LeaseGrantRequest withId = request.getID() != 0
                 ? request
                 : request.toBuilder().setID(ids.nextLong(1, Long.MAX_VALUE)).build();
-        return quota.checkLease()
-                .thenCompose(enough -> member.proposer()
-                        .propose(InternalRaftRequest.newBuilder().setLeaseGrant(withId)))
-                .thenApply(appliedResult -> appliedResult.response(LeaseGrantResponse.class));
+        InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setLeaseGrant(withId);
+        return quota.checkLease(tenant)
+                .thenCompose(enough -> quota.admitAndPropose(caller, tenant, command, LeaseGrantResponse.class))
+                .thenApply(granted -> {
+                    // The log names users, but only this member knows an address.
+                    leases.assign(granted.getID(), tenant);
+                    return granted;
+                });
     }
 
-    public CompletionStage<LeaseRevokeResponse> revoke(Caller caller, LeaseRevokeRequest request) {
-        return member.propose(
-                caller, InternalRaftRequest.newBuilder().setLeaseRevoke(request), LeaseRevokeResponse.class);
+    public CompletionStage<LeaseRevokeResponse> revoke(Caller caller, Tenant tenant, LeaseRevokeRequest request) {
+        return quota.admitAndPropose(
+                caller, tenant, InternalRaftRequest.newBuilder().setLeaseRevoke(request), LeaseRevokeResponse.class);
     }
 
     /**

@@ -3,12 +3,14 @@ package dev.pharos.kvstore.operations;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.apply.AppliedResult;
-import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RangeQuery.Content;
+import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.SpaceReserve.Space;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -38,6 +41,10 @@ import java.util.stream.Stream;
 public final class QuotaEnforcer {
     private static final long PAIR_OVERHEAD_BYTES = 256;
     private static final long LEASE_BYTES = 64;
+
+    /** About what a key, without its own bytes, or a lease takes of the heap. */
+    private static final long ENTRY_HEAP_BYTES = 64;
+
     private static final long MIB = 1 << 20;
 
     /** With longer keys, a few requests could fill the index. */
@@ -51,7 +58,9 @@ public final class QuotaEnforcer {
     private final MemberContext member;
     private final long quotaBytes;
     private final long heapShareBytes;
-    private final SpaceReserve reserve;
+    private final TenantQuotas tenants;
+    private final SpaceReserve storeReserve;
+    private final SpaceReserve memoryReserve;
 
     /** Whether the reason of the alarm that is being raised has been logged. */
     private final AtomicBoolean explained = new AtomicBoolean();
@@ -72,11 +81,14 @@ public final class QuotaEnforcer {
      * @param heapShareBytes the heap that the key index and the leases may use
      * @param hasReserve whether heavy writers are refused before the store is full
      */
-    public QuotaEnforcer(MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve) {
+    public QuotaEnforcer(
+            MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve, TenantQuotas tenants) {
         this.member = member;
         this.quotaBytes = quotaBytes;
         this.heapShareBytes = heapShareBytes;
-        this.reserve = new SpaceReserve(hasReserve ? quotaBytes : 0, System::nanoTime);
+        this.storeReserve = new SpaceReserve(Space.STORE, hasReserve ? quotaBytes : 0, System::nanoTime);
+        this.memoryReserve = new SpaceReserve(Space.MEMORY, hasReserve ? heapShareBytes : 0, System::nanoTime);
+        this.tenants = tenants;
     }
 
     public long quotaBytes() {
@@ -85,24 +97,45 @@ public final class QuotaEnforcer {
 
     /** Checks the quota, regardless of alarms. */
     CompletionStage<Void> check(Tenant tenant, PutRequest request) {
-        return check(tenant, request::getKey, cost(request));
+        return check(tenant, request::getKey, cost(request), () -> heapCost(request));
     }
 
     CompletionStage<Void> check(Tenant tenant, TxnRequest request) {
-        return quotaBytes <= 0 && hasMemory() ? ENOUGH : check(tenant, () -> firstPutKey(request), cost(request));
+        return check(tenant, () -> firstPutKey(request), cost(request), () -> sumOfPuts(request, this::heapCost));
     }
 
-    private CompletionStage<Void> check(Tenant tenant, Supplier<ByteString> key, long cost) {
-        long used = member.store().usedBytes();
-        if (cost > 0 && reserve.appliesAt(used) && !isClosed()) {
-            try {
-                reserve.charge(
-                        tenant, key.get(), cost, used, member.applied().leases().size() > 0);
-            } catch (RequestRejectedException refused) {
-                return CompletableFuture.failedFuture(refused);
+    private CompletionStage<Void> check(Tenant tenant, Supplier<ByteString> key, long cost, LongSupplier heapCost) {
+        try {
+            if (cost > 0 && !isClosed()) {
+                charge(storeReserve, member.store().usedBytes(), tenant, key, () -> cost);
+                charge(memoryReserve, heapShareBytes - freeHeapBytes(), tenant, key, heapCost);
             }
+        } catch (RequestRejectedException refused) {
+            return CompletableFuture.failedFuture(refused);
         }
         return check(cost);
+    }
+
+    private void charge(SpaceReserve from, long used, Tenant tenant, Supplier<ByteString> key, LongSupplier cost) {
+        long bytes = from.appliesAt(used) ? cost.getAsLong() : 0;
+        if (bytes > 0) {
+            from.charge(
+                    tenant, key.get(), bytes, used, member.applied().leases().size() > 0);
+        }
+    }
+
+    private long heapCost(PutRequest request) {
+        return exists(request) ? 0 : ENTRY_HEAP_BYTES + request.getKey().size();
+    }
+
+    private boolean exists(PutRequest request) {
+        return member.store().view().count(KeyRange.single(Bytes.fromByteString(request.getKey()))) > 0;
+    }
+
+    /** Proposes a command of a client, unless it exceeds the quota of its tenant or of a prefix. */
+    <T extends Message> CompletionStage<T> admitAndPropose(
+            Caller caller, Tenant tenant, InternalRaftRequest.Builder command, Class<T> responseType) {
+        return tenants.admit(tenant, command, () -> member.propose(caller, command, responseType));
     }
 
     /** Empty if all puts are in nested transactions. */
@@ -138,7 +171,8 @@ public final class QuotaEnforcer {
         return quotaBytes <= 0 ? 0 : (double) member.store().usedBytes() / quotaBytes;
     }
 
-    private double memoryUsage() {
+    /** Returns the part of their share of the heap that keys and leases use. */
+    public double memoryUsage() {
         return 1 - (double) freeHeapBytes() / heapShareBytes;
     }
 
@@ -146,10 +180,10 @@ public final class QuotaEnforcer {
         return member.applied().alarms().active().contains(new Alarm(member.memberId(), Kind.NOSPACE));
     }
 
-    CompletionStage<Void> checkLease() {
+    CompletionStage<Void> checkLease(Tenant tenant) {
         return isClosed()
                 ? CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NO_SPACE))
-                : check(LEASE_BYTES);
+                : check(tenant, () -> ByteString.EMPTY, LEASE_BYTES, () -> ENTRY_HEAP_BYTES);
     }
 
     /**
@@ -190,16 +224,9 @@ public final class QuotaEnforcer {
 
     /** Returns the length of the key if it is long and new, and otherwise 0. */
     long longKeyBytes(PutRequest request) {
-        if (request.getKey().size() <= LONG_KEY_BYTES) {
-            return 0;
-        }
-        RangeQuery query = RangeQuery.of(KeyRange.single(Bytes.fromByteString(request.getKey())));
-        boolean exists = member.store()
-                        .view()
-                        .range(query.withContent(Content.COUNT_ONLY))
-                        .count()
-                > 0;
-        return exists ? 0 : request.getKey().size();
+        return request.getKey().size() <= LONG_KEY_BYTES || exists(request)
+                ? 0
+                : request.getKey().size();
     }
 
     long longKeyBytes(TxnRequest request) {
@@ -282,14 +309,18 @@ public final class QuotaEnforcer {
         }
     }
 
-    private static long cost(PutRequest request) {
+    private long cost(PutRequest request) {
+        long value = request.getIgnoreValue() && !request.getKey().isEmpty()
+                ? member.store().view().pairBytes(KeyRange.single(Bytes.fromByteString(request.getKey())), 0)
+                : 0;
         return PAIR_OVERHEAD_BYTES
                 + request.getKey().size()
-                + request.getValue().size();
+                + request.getValue().size()
+                + value;
     }
 
-    private static long cost(TxnRequest request) {
-        return sumOfPuts(request, QuotaEnforcer::cost);
+    private long cost(TxnRequest request) {
+        return sumOfPuts(request, this::cost);
     }
 
     /** Returns the sum for the more expensive branch. */

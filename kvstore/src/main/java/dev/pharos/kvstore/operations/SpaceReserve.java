@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the last part of the quota for those who write little, so that one client can't raise the alarm NOSPACE for
- * all. There, a writer is refused if it has lately written more than twice what is free. So each flood leaves a third
- * of the room that it has found (dynamic thresholds, as in {@code FairBudget}).
+ * Keeps the last part of the quota, or of the keys' memory, for those who write little, so that one client can't raise
+ * the alarm NOSPACE for all. There, a writer is refused if it has lately written more than twice what is free. So each
+ * flood leaves a third of the room that it has found (dynamic thresholds, as in {@code FairBudget}).
  *
  * <p>It counts only what is written through this member, and only while the store is more than half full. Thread-safe.
  */
@@ -43,6 +43,7 @@ final class SpaceReserve {
     private static final int MAX_WRITERS = 10_000;
     private static final int MAX_FOLDER_BYTES = 64;
 
+    private final Space space;
     private final long quotaBytes;
     private final LongSupplier nanoClock;
     private final Cache<Writer, FadingSum> writers;
@@ -61,6 +62,20 @@ final class SpaceReserve {
 
     /** The size at the last write; 0 before the first. Guarded by {@code this}. */
     private long lastUsedBytes;
+
+    /** What runs short, and how an operator gets more of it. */
+    enum Space {
+        STORE("the store", "--quota-backend-bytes"),
+        MEMORY("the memory for keys and leases", "PHAROS_HEAP");
+
+        private final String text;
+        private final String setting;
+
+        Space(String text, String setting) {
+            this.text = text;
+            this.setting = setting;
+        }
+    }
 
     /** @param folder null for all that the tenant writes */
     private record Writer(Tenant tenant, @Nullable String folder) {
@@ -87,7 +102,8 @@ final class SpaceReserve {
     }
 
     /** @param quotaBytes 0 or less for none */
-    SpaceReserve(long quotaBytes, LongSupplier nanoClock) {
+    SpaceReserve(Space space, long quotaBytes, LongSupplier nanoClock) {
+        this.space = space;
         this.quotaBytes = quotaBytes;
         this.nanoClock = nanoClock;
         this.nextLogNanos = nanoClock.getAsLong();
@@ -153,10 +169,9 @@ final class SpaceReserve {
         if (cause == null) {
             return;
         }
-        String reason = "the store is " + 100 * after / quotaBytes + "% full, and the rest is kept for others: "
+        String reason = space.text + " is " + 100 * after / quotaBytes + "% full, and the rest is kept for others: "
                 + writer + " has lately written " + (cause >> 10)
-                + " KiB or more. Stop it;"
-                + " then delete keys and compact, or raise --quota-backend-bytes";
+                + " KiB or more. Stop it; then delete keys and compact, or raise " + space.setting;
         if (written.atNanos() - nextLogNanos >= 0) {
             nextLogNanos = written.atNanos() + LOG_INTERVAL_NANOS;
             LOG.log(System.Logger.Level.WARNING, "refusing writes: " + reason);

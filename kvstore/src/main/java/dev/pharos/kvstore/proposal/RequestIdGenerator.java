@@ -31,4 +31,9 @@ public final class RequestIdGenerator {
         } while (id == 0);
         return id;
     }
+
+    /** Returns whether an id is one of this member, unless another member's id ends with the same 16 bits. */
+    public static boolean isOf(long memberId, long requestId) {
+        return (requestId ^ (memberId << MEMBER_SHIFT)) >>> MEMBER_SHIFT == 0;
+    }
 }

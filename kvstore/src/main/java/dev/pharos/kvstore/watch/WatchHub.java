@@ -8,11 +8,14 @@ import dev.pharos.kvstore.watch.delivery.WatchEngine;
 import dev.pharos.kvstore.watch.event.AsyncHistoryReader;
 import dev.pharos.kvstore.watch.event.ChangeBatchQueue;
 import dev.pharos.kvstore.watch.event.ChangeBatchQueue.PendingBatches;
+import dev.pharos.kvstore.watch.protocol.OpenWatches;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.value.Bytes;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Serves all watches of a member on one thread (etcd: watchableStore). Thread-safe; only {@link #close} blocks.
@@ -118,8 +122,22 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     /** Completes with whether a range with this key is watched, or its watcher may be reconnecting. */
     public CompletableFuture<Boolean> isWatched(Bytes key) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        if (!tasks.put(to -> answer.complete(context.nanoClock().getAsLong() - returnedAt < 0 || to.isWatched(key)))) {
+        return ask(to -> context.nanoClock().getAsLong() - returnedAt < 0 || to.isWatched(key));
+    }
+
+    /** Completes with the watches of all streams, on the hub's thread. */
+    public CompletableFuture<List<OpenWatches>> listWatches() {
+        return ask(WatchEngine::listWatches);
+    }
+
+    /** Completes with the number of watches that count against a quota. */
+    public CompletableFuture<Integer> countWatches(Quota.Subject subject) {
+        return ask(to -> to.watchersOf(subject));
+    }
+
+    private <T> CompletableFuture<T> ask(Function<WatchEngine, T> question) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        if (!tasks.put(to -> answer.complete(question.apply(to)))) {
             answer.completeExceptionally(new RequestRejectedException(EtcdError.STOPPED));
         }
         return answer;

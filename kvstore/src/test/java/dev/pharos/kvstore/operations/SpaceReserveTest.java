@@ -16,7 +16,7 @@ final class SpaceReserveTest {
     private static final Tenant ROOT = new Tenant(Tenant.Kind.USER, "root");
 
     private final AtomicLong clock = new AtomicLong();
-    private final SpaceReserve reserve = new SpaceReserve(100 * PERCENT, clock::get);
+    private final SpaceReserve reserve = new SpaceReserve(SpaceReserve.Space.STORE, 100 * PERCENT, clock::get);
     private long used = 50 * PERCENT;
 
     private void write(Tenant tenant, String key, long bytes) {

@@ -1,5 +1,6 @@
 package dev.pharos.server.config;
 
+import dev.pharos.wire.registry.DiscoveryKeys;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param v2Api whether to serve etcd's v2 API under {@code /v2/}
  * @param console whether to serve the web console under {@code /ui/}, and discovery for Prometheus
  * @param metrics which metrics to record: the flag {@code --metrics}
+ * @param registries those whose services have metrics
  */
 public record HttpOptions(
         List<String> corsOrigins,
@@ -18,7 +20,8 @@ public record HttpOptions(
         boolean jsonGateway,
         boolean v2Api,
         boolean console,
-        MetricsDetail metrics) {
+        MetricsDetail metrics,
+        List<DiscoveryKeys> registries) {
     /** The level of detail of the metrics. */
     public enum MetricsDetail {
         BASIC,
@@ -27,6 +30,7 @@ public record HttpOptions(
     }
 
     public HttpOptions {
+        registries = List.copyOf(registries);
         corsOrigins = List.copyOf(corsOrigins);
         hostWhitelist = List.copyOf(hostWhitelist);
     }

@@ -11,6 +11,7 @@ import dev.pharos.server.config.ServiceOptions.SocketOptions;
 import dev.pharos.server.observation.log.LogField;
 import dev.pharos.server.observation.log.LogRotation;
 import dev.pharos.wire.internal.text.GoDuration;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -180,7 +181,13 @@ final class ServerOptionsFactory {
                 values.isTrue("enable-grpc-gateway"),
                 values.isTrue("enable-v2"),
                 values.isTrue("enable-console"),
-                values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC);
+                values.text("metrics").equals("extensive") ? MetricsDetail.EXTENSIVE : MetricsDetail.BASIC,
+                values.names("metrics-registry-folders").stream()
+                        .map(folder -> folder.replaceFirst("/+$", ""))
+                        .filter(folder -> !folder.isEmpty())
+                        .distinct()
+                        .map(DiscoveryKeys::new)
+                        .toList());
     }
 
     private StorageOptions storage() {

@@ -129,6 +129,7 @@ final class ServiceFlags {
                         flag("warning-unary-request-duration", DURATION, "300ms", "Log requests that take longer."),
                         flag("warning-apply-duration", DURATION, "100ms", "Log entries that take longer to apply."),
                         flag("metrics", TEXT, "basic", "basic or extensive."),
+                        flag("metrics-registry-folders", TEXT, "discovery", "Registries whose services have metrics."),
                         flag("enable-pprof", BOOL, "false", "Serve Go's profiling data.")
                                 .withNoEffect("Pharos runs on the JVM; use the JDK's profiling tools"),
                         flag("enable-distributed-tracing", BOOL, "false", "Send traces.")

@@ -82,7 +82,8 @@ public final class GrpcServiceSet implements AutoCloseable {
                 member,
                 options.storage().quotaBytes().orElse(0),
                 componentOptions.memory().keyBytes(),
-                options.storage().compaction().autoMaintenance());
+                options.storage().compaction().autoMaintenance(),
+                context.quotas());
         ResponseMemoryBudget responseMemory = new ResponseMemoryBudget(context.callMemory());
         this.kv = new KvOperations(
                 member,
@@ -119,7 +120,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
-                startWatches(member, hub, pools).definition(),
+                startWatches(member, hub, context).definition(),
                 this.leases.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
@@ -142,9 +143,12 @@ public final class GrpcServiceSet implements AutoCloseable {
         return service;
     }
 
-    private static WatchService startWatches(MemberContext member, WatchHub hub, WorkerPools pools) {
+    private static WatchService startWatches(MemberContext member, WatchHub hub, ServiceContext context) {
         return new WatchService(
-                hub, () -> responseOrigin(member), WatchConfirmations.start(member.reads(), pools.timer()));
+                hub,
+                () -> responseOrigin(member),
+                WatchConfirmations.start(member.reads(), context.pools().timer()),
+                context.quotas());
     }
 
     private static ResponseOrigin responseOrigin(MemberContext member) {

@@ -104,8 +104,10 @@ final class InProcessKvClient implements LocalKvClient {
 
     @Override
     public CompletionStage<LeaseGrantResponse> grantLease(long ttlSeconds) {
-        return runAsync(() ->
-                leases.grant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()));
+        return runAsync(() -> leases.grant(
+                caller,
+                memory.tenant(),
+                LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()));
     }
 
     /** Runs an operation. An error that it throws reaches the caller like one that it completes with. */

@@ -1,9 +1,11 @@
 package dev.pharos.server.process;
 
 import dev.pharos.kvstore.operations.PeerReachability;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
+import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.internal.budget.FairBudget;
 
@@ -16,4 +18,6 @@ public record ServiceContext(
         PeerReachability reachability,
         PeerClient peers,
         Authenticator authenticator,
-        FairBudget callMemory) {}
+        FairBudget callMemory,
+        TenantQuotas quotas,
+        TrafficMeter traffic) {}

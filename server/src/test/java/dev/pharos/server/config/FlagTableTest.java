@@ -83,6 +83,7 @@ class FlagTableTest {
                         "auto-compaction-min-retention",
                         "auto-join",
                         "auto-maintenance",
+                        "metrics-registry-folders",
                         "discovery-password-file",
                         "port-offset",
                         "enable-console",

@@ -197,6 +197,8 @@ class MultiplexTest {
 
     @Test
     void a_connection_has_only_a_few_streams() throws Exception {
+        // Calls that wait for the connection start in any order.
+        assertThat(client.outcome("Range", "key: 'a'")).isEqualTo("OK");
         for (int more = 0; more < 7; more++) {
             client.open("Multiplex", new RecordingStreamObserver<>());
         }

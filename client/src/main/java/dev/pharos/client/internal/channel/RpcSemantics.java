@@ -13,6 +13,7 @@ import java.util.Set;
 final class RpcSemantics {
     private static final String MAINTENANCE = "etcdserverpb.Maintenance";
 
+    private static final String RENDER = "pharospb.Console/Render";
     private static final int MAX_CARRIED_PAIRS = 64;
 
     private static final Set<String> READS = Set.of(
@@ -27,6 +28,7 @@ final class RpcSemantics {
             "etcdserverpb.Auth/UserList",
             "etcdserverpb.Auth/RoleGet",
             "etcdserverpb.Auth/RoleList",
+            RENDER,
             Multiplexing.AWAIT_TURN);
 
     private RpcSemantics() {}
@@ -40,7 +42,7 @@ final class RpcSemantics {
         boolean isLocal = switch (method) {
             case "etcdserverpb.KV/Range" -> ((RangeRequest) request.request()).getSerializable();
             case "etcdserverpb.Cluster/MemberList" -> !((MemberListRequest) request.request()).getLinearizable();
-            case "etcdserverpb.Lease/LeaseLeases" -> true;
+            case "etcdserverpb.Lease/LeaseLeases", RENDER -> true;
             case MAINTENANCE + "/Alarm" -> false;
             default -> MAINTENANCE.equals(request.method().getServiceName());
         };

@@ -3,6 +3,7 @@ package dev.pharos.client.internal.watch;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;
 import java.util.Optional;
@@ -66,7 +67,8 @@ public record WatchNotification(
         String message = text < 0 ? reason : reason.substring(text + ERROR_TEXT_MARK.length());
         return EtcdError.withMessage(message)
                 .map(EtcdError::toStatus)
-                .orElseGet(() -> Status.CANCELLED.withDescription(message));
+                .orElseGet(() -> (message.startsWith(Quota.EXCEEDED) ? Status.RESOURCE_EXHAUSTED : Status.CANCELLED)
+                        .withDescription(message));
     }
 
     /** Whether this is a progress notification for all watches of the stream. */

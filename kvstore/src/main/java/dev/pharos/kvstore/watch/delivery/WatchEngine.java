@@ -5,6 +5,7 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.watch.event.AsyncHistoryReader;
 import dev.pharos.kvstore.watch.event.ChangeBatchQueue.PendingBatches;
 import dev.pharos.kvstore.watch.event.RecentEvents;
+import dev.pharos.kvstore.watch.protocol.OpenWatches;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener.Gauges;
@@ -14,6 +15,7 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.raft.check.OwnerThread;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.OptionalLong;
@@ -98,6 +100,16 @@ public final class WatchEngine {
     public boolean isWatched(Bytes key) {
         owner.check();
         return registry.index.hasRangeWith(key);
+    }
+
+    public List<OpenWatches> listWatches() {
+        owner.check();
+        return registry.listWatches();
+    }
+
+    public int watchersOf(Quota.Subject subject) {
+        owner.check();
+        return registry.watchersOf(subject);
     }
 
     /** The connection is ready again. */

@@ -3,6 +3,7 @@ package dev.pharos.kvstore.watch.delivery;
 import dev.pharos.kvstore.watch.protocol.WatchMessage;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.wire.internal.budget.Tenant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class WatchStreamState {
     final WatchSink sink;
     final WatchStreamOptions options;
+
+    /** Of the first watcher. A member that lags behind a login learns the user only after the stream has opened. */
+    Tenant tenant;
+
     final long serial;
     final Map<Long, Watcher> watchers = new HashMap<>();
     final WatcherGroup main;
@@ -51,6 +56,7 @@ public final class WatchStreamState {
     WatchStreamState(WatchSink sink, WatchStreamOptions options, long serial, long cursor) {
         this.sink = sink;
         this.options = options;
+        this.tenant = options.memory().tenant();
         this.serial = serial;
         this.main = new WatcherGroup(this, cursor);
     }

@@ -4,6 +4,7 @@ import dev.pharos.kvstore.watch.protocol.WatchHubOptions.WatchLimits;
 import dev.pharos.kvstore.watch.protocol.WatchMessage;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.wire.internal.WatchCancelReason;
+import dev.pharos.wire.internal.budget.Quota;
 import java.util.Optional;
 
 /** Creates and cancels watchers. Owned by the hub's thread. */
@@ -88,6 +89,11 @@ final class WatcherRegistration {
         }
         if (stream.watchers.size() >= limits.watchersPerStream()) {
             return Optional.of(TOO_MANY_ON_STREAM);
+        }
+        for (Quota quota : stream.options.quotas().apply(spec.range().key())) {
+            if (registry.watchersOf(quota.subject()) >= quota.limit(Quota.Limit.WATCHES)) {
+                return Optional.of(quota.describeExcess(Quota.Limit.WATCHES));
+            }
         }
         return registry.watchers() >= limits.watchers() ? Optional.of(TOO_MANY) : Optional.empty();
     }

@@ -1,13 +1,23 @@
 package dev.pharos.kvstore.watch.delivery;
 
+import dev.pharos.kvstore.model.PrefixMap;
 import dev.pharos.kvstore.watch.match.RangeIndex;
+import dev.pharos.kvstore.watch.protocol.OpenWatches;
 import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchSink;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.wire.internal.budget.Quota;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +30,11 @@ final class WatcherRegistry {
 
     final RangeIndex<WatchedRange> index;
     final Set<WatchStreamState> streams = new LinkedHashSet<>();
+    private final Map<Tenant, Integer> watchersByTenant = new HashMap<>();
+
+    /** The numbers of watchers in the prefixes that a quota has asked for. */
+    private PrefixMap<AtomicInteger> watchersByPrefix = new PrefixMap<>();
+
     private long serials;
     private int watchers;
     private int slow;
@@ -68,6 +83,9 @@ final class WatcherRegistry {
     /** Registers a watcher in the main group. Its range must be from {@link #admit}. */
     void register(Watcher watcher) {
         WatchStreamState stream = watcher.range.stream;
+        if (stream.watchers.isEmpty()) {
+            stream.tenant = stream.options.memory().tenant();
+        }
         stream.watchers.put(watcher.id, watcher);
         watcher.range.add(watcher);
         watchers++;
@@ -95,6 +113,11 @@ final class WatcherRegistry {
 
     private void count(Watcher watcher, int change) {
         WatchStreamState stream = watcher.range.stream;
+        // Quotas leave out the watches with which the server waits for locks.
+        if (!stream.options.address().isEmpty()) {
+            watchersByTenant.merge(stream.tenant, change, (count, more) -> count + more == 0 ? null : count + more);
+            watchersByPrefix.forEachPrefixOf(watcher.range.range().key(), count -> count.addAndGet(change));
+        }
         if (watcher.has(WatchFlag.PREVIOUS)) {
             stream.withPrevious += change;
             withPrevious += change;
@@ -112,6 +135,39 @@ final class WatcherRegistry {
         int current = stream.slowWatchers();
         slow += current - stream.countedSlow;
         stream.countedSlow = current;
+    }
+
+    /** Returns the number of watchers that count against a quota. */
+    int watchersOf(Quota.Subject subject) {
+        if (subject.kind() != Quota.Kind.PREFIX) {
+            return watchersByTenant.getOrDefault(subject.tenant(), 0);
+        }
+        AtomicInteger count = watchersByPrefix.get(subject.name());
+        if (count == null) {
+            if (watchersByPrefix.size() > Quota.MAX_COUNT) {
+                // Some are of quotas that no longer exist.
+                watchersByPrefix = new PrefixMap<>();
+            }
+            count = new AtomicInteger((int) listWatches().stream()
+                    .filter(stream -> !stream.address().isEmpty())
+                    .flatMap(stream -> stream.keys().stream())
+                    .filter(key -> key.startsWith(subject.name()))
+                    .count());
+            watchersByPrefix.put(subject.name(), count);
+        }
+        return count.get();
+    }
+
+    List<OpenWatches> listWatches() {
+        List<OpenWatches> all = new ArrayList<>();
+        for (WatchStreamState stream : streams) {
+            List<Bytes> keys = new ArrayList<>(stream.watchers.size());
+            stream.watchers
+                    .values()
+                    .forEach(watcher -> keys.add(watcher.range.range().key()));
+            all.add(new OpenWatches(stream.tenant, stream.options.address(), keys));
+        }
+        return all;
     }
 
     boolean needsPrevious() {

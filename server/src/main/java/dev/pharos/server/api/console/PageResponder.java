@@ -16,16 +16,20 @@ import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.proto.pharospb.RenderRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Answers requests for the data of pages: identifies the user, renders the page, and audits it. Prometheus has a thread
@@ -35,6 +39,10 @@ final class PageResponder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PageResponder.class.getName());
     private static final int MAX_TARGET_CHARS = 16 * 1024;
     private static final int MAX_PARAMETERS = 100;
+
+    /** These have no values of keys, so they may be served while the console is off. */
+    private static final List<String> PAGES_OF_COMMANDS = List.of("bundle", "doctor", "quotas", "top");
+
     private static final int MAX_AUDITED_CHARS = 1024;
 
     /** The objects of a waiting request, apart from its head. */
@@ -67,8 +75,7 @@ final class PageResponder implements AutoCloseable {
     /** Sends a page once, or as a stream of events if the client accepts that. */
     ExchangeListener servePage(HttpServerExchange exchange, String page, CompletionStage<Caller> identified) {
         Map<String, String> parameters = parametersOf(exchange);
-        // A search is too expensive to be repeated for every change.
-        if (page.equals("search")
+        if (PageRenderer.NOT_STREAMED.contains(page)
                 || !exchange.head().header("Accept").orElse("").contains(PageStreams.CONTENT_TYPE)) {
             serve(exchange, identified, pageQueue, (caller, viewer) -> {
                 PageRenderer.Rendered rendered = pages.render(page, parameters, viewer);
@@ -82,6 +89,37 @@ final class PageResponder implements AutoCloseable {
         PageStreams.Subscriber subscriber = streams.newSubscriber(exchange);
         serve(exchange, identified, pageQueue, (caller, viewer) -> subscriber.start(page, parameters, caller, viewer));
         return subscriber;
+    }
+
+    /** Renders a page for a gRPC call, which is audited as such. */
+    CompletableFuture<String> render(RenderRequest request, Caller caller, Tenant tenant, BooleanSupplier isCancelled) {
+        CompletableFuture<String> json = new CompletableFuture<>();
+        Runnable rendering = () -> {
+            try {
+                json.complete(
+                        isCancelled.getAsBoolean()
+                                ? ""
+                                : pages.render(request.getPage(), request.getParametersMap(), Viewer.of(member, caller))
+                                        .data()
+                                        .toString());
+            } catch (InterruptedException closing) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException failure) {
+                json.completeExceptionally(failure);
+            }
+        };
+        try {
+            if (!PAGES_OF_COMMANDS.contains(request.getPage())) {
+                throw new PageException(404, "this call has only the pages " + String.join(", ", PAGES_OF_COMMANDS));
+            }
+            if (request.getSerializedSize() > MAX_TARGET_CHARS) {
+                throw new PageException(414, "the parameters may have " + MAX_TARGET_CHARS + " bytes at most");
+            }
+            pageQueue.submit(tenant, REQUEST_OVERHEAD_BYTES + (long) request.getSerializedSize(), rendering);
+        } catch (PageException refused) {
+            json.completeExceptionally(refused);
+        }
+        return json;
     }
 
     /** A member that is cut off doesn't know that instances have come or gone, so it must not answer. */
@@ -164,7 +202,8 @@ final class PageResponder implements AutoCloseable {
         exchange.respond(ResponseSender.error(explained));
     }
 
-    private static PageException explain(Throwable failure) {
+    static PageException explain(Throwable wrapped) {
+        Throwable failure = CompletionCause.of(wrapped);
         if (failure instanceof PageException explained) {
             return explained;
         }

@@ -9,6 +9,7 @@ import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import io.grpc.Channel;
+import io.grpc.ServerServiceDefinition;
 import java.util.Optional;
 
 /** The web console of one member, with its threads. Thread-safe. */
@@ -56,12 +57,18 @@ public final class WebConsole implements AutoCloseable {
 
     /** Returns a handler for the requests of other members that also serves this member's report to their consoles. */
     public RequestHandler withReports(RequestHandler peerApi) {
-        if (!context.options().service().http().console()) {
-            return peerApi;
-        }
         RequestHandler reporter = context.sources().cluster().reporter();
-        return exchange ->
-                (exchange.head().path().equals(PeerClient.REPORT_PATH) ? reporter : peerApi).handle(exchange);
+        return exchange -> {
+            String path = exchange.head().path();
+            RequestHandler others =
+                    path.startsWith(PeerClient.USAGE_PATH) ? context.sources().usage() : peerApi;
+            return (path.equals(PeerClient.REPORT_PATH) ? reporter : others).handle(exchange);
+        };
+    }
+
+    /** Returns the service that has the pages for the command line. It works without {@link #start}. */
+    public ServerServiceDefinition grpcService() {
+        return new ConsoleService(responder).bindService();
     }
 
     public ClusterMonitor monitor() {
@@ -77,6 +84,7 @@ public final class WebConsole implements AutoCloseable {
     public void close() {
         responder.close();
         streams.close();
+        context.sources().usage().close();
         context.sources().cluster().close();
     }
 }

@@ -164,7 +164,10 @@ final class FollowerAckWriter {
         } else if (lease == NO_LEASE) {
             LeaseGrantRequest request =
                     LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
-            send(() -> leases.grant(request), granted -> lease = granted.getID(), () -> {});
+            send(
+                    () -> leases.grant(Caller.ANONYMOUS, Tenant.SERVER, request),
+                    granted -> lease = granted.getID(),
+                    () -> {});
         } else if (!urgent.isEmpty()) {
             writeUrgent();
         }
@@ -176,7 +179,7 @@ final class FollowerAckWriter {
             LeaseRevokeRequest request =
                     LeaseRevokeRequest.newBuilder().setID(lease).build();
             lease = NO_LEASE;
-            send(() -> leases.revoke(Caller.named(AuthState.ROOT), request), revoked -> {}, () -> {});
+            send(() -> leases.revoke(Caller.named(AuthState.ROOT), Tenant.SERVER, request), revoked -> {}, () -> {});
         }
     }
 

@@ -8,6 +8,7 @@ import dev.pharos.kvstore.validation.RequestValidator;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.server.api.locks.CoordinationErrorMapper;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
@@ -16,6 +17,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.Position;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
@@ -155,6 +157,8 @@ final class AccessRules {
 
     private void addAdminRules() {
         require(Authorizer::requireUser, ClusterGrpc.getMemberListMethod(), MaintenanceGrpc.getStatusMethod());
+        // Each page shows only what its user may see.
+        require(Authorizer::requireUser, ConsoleGrpc.getRenderMethod());
         check(MaintenanceGrpc.getAlarmMethod(), (authorizer, request) -> {
             authorizer.requireUser();
             if (request.getAction() != AlarmRequest.AlarmAction.GET) {
@@ -206,7 +210,12 @@ final class AccessRules {
         check(FollowersGrpc.getFollowMethod(), (authorizer, request) -> {
             authorizer.requireUser();
             for (Position position : request.getPositionsList()) {
-                authorizer.require(Access.WRITE, KeyRange.prefix(Bytes.fromByteString(position.getPrefix())));
+                Bytes prefix = Bytes.fromByteString(position.getPrefix());
+                authorizer.require(Access.WRITE, KeyRange.prefix(prefix));
+                // The member writes below this prefix with its own rights.
+                if (prefix.startsWith(Quota.KEYS)) {
+                    authorizer.requireRoot();
+                }
             }
         });
         read(

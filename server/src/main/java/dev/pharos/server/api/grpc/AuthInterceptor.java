@@ -5,6 +5,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.network.Http2Call;
 import dev.pharos.server.observation.log.AuditLog;
+import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
@@ -37,8 +38,8 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes and audits every request of every call, by the {@link AccessRules}, and charges the call's memory to its
- * tenant. It must be the last interceptor.
+ * Authorizes, audits and counts every request of every call, by the {@link AccessRules}, and charges the call's memory
+ * to its tenant. It must be the last interceptor.
  *
  * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it refuses a
  * request, it catches up with the leader and checks once more.
@@ -58,6 +59,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     private final Authenticator authenticator;
     private final @Nullable AuditLog auditLog;
     private final AccessRules rules;
+    private final TrafficMeter traffic;
     private final ChargedCall.Budgets budgets;
 
     /** For the streams that carry unary calls, which must go on while a tenant doesn't read its watches. */
@@ -80,17 +82,15 @@ public final class AuthInterceptor implements ServerInterceptor {
             MemberContext member,
             Authenticator authenticator,
             Optional<AuditLog> auditLog,
-            Limits limits) {
+            Limits limits,
+            TrafficMeter traffic) {
+        this.traffic = traffic;
         this.member = member;
         this.authenticator = authenticator;
         this.auditLog = auditLog.orElse(null);
         this.rules = new AccessRules(limits.maxTxnOperations());
         this.budgets = new ChargedCall.Budgets(
-                limits.callMemory(),
-                new FairBudget(PlatformDependent.maxDirectMemory() / 4),
-                response -> response instanceof EncodedMessage encoded
-                        ? encoded.sizeBytes()
-                        : ((Message) response).getSerializedSize());
+                limits.callMemory(), new FairBudget(PlatformDependent.maxDirectMemory() / 4), AuthorizedCall::sizeOf);
         this.carrierBudgets = new ChargedCall.Budgets(
                 limits.callMemory(), new FairBudget(PlatformDependent.maxDirectMemory() / 8), budgets.responseBytes());
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(rules::of));
@@ -115,7 +115,12 @@ public final class AuthInterceptor implements ServerInterceptor {
                 tenant,
                 isCarrier ? carrierBudgets : budgets,
                 http2 == null ? new Transport(call, loop, null) : http2.transport());
-        AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit);
+        CallUsage usage = isCarrier
+                ? null
+                : new CallUsage(
+                        traffic, charged.account(), credentials.address(), method.getType() == MethodType.UNARY);
+        AuthorizedCall<Q, A> authorized =
+                new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit, usage);
         if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
             authorized.refuse(authorized.overdrawn());
             return new ServerCall.Listener<>() {};
@@ -242,7 +247,6 @@ public final class AuthInterceptor implements ServerInterceptor {
 
         private void resume(Q request) {
             isWaiting = false;
-            identifyAgain();
             deliver(request, call.authorize(request));
             if (isHalfClosePending) {
                 halfClose();
@@ -253,6 +257,9 @@ public final class AuthInterceptor implements ServerInterceptor {
             if (isCancelled || call.isEnded()) {
                 return;
             }
+            // The login may have been applied during the check, and quotas go by the tenant.
+            identifyAgain();
+            call.countRequest(request, refusal.isEmpty());
             // The name of a copy's home helps more than advice about grants.
             Optional<Status> ofCopy = refusal.isEmpty() || refusal.get().error() == EtcdError.PERMISSION_DENIED
                     ? CopyGuard.check(request, member)
@@ -300,13 +307,15 @@ public final class AuthInterceptor implements ServerInterceptor {
         public void onCancel() {
             inOrder(() -> {
                 isCancelled = true;
-                call.auditEnd(Status.CANCELLED);
+                call.noteOutcome(Status.CANCELLED);
+                call.countEnd();
                 service.onCancel();
             });
         }
 
         @Override
         public void onComplete() {
+            call.countEnd();
             inOrder(call.isEnded() ? service::onCancel : service::onComplete);
         }
     }

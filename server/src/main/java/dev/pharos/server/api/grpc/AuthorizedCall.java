@@ -51,6 +51,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     private final AccessRule<Q> rule;
     private final ClientCredentials credentials;
     private final @Nullable CallAudit audit;
+    private final @Nullable CallUsage usage;
 
     /** The state that was checked last. Guarded by {@code this}, like the fields below. */
     private @Nullable AuthState checked;
@@ -68,13 +69,15 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
             MemberContext member,
             AccessRule<Q> rule,
             ClientCredentials credentials,
-            @Nullable CallAudit audit) {
+            @Nullable CallAudit audit,
+            @Nullable CallUsage usage) {
         super(call);
         this.charged = call;
         this.member = member;
         this.rule = rule;
         this.credentials = credentials;
         this.audit = audit;
+        this.usage = usage;
     }
 
     /** Checks a request, and returns the refusal if it isn't allowed. */
@@ -144,6 +147,9 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         if (audit != null) {
             audit.onResponse(message);
         }
+        if (usage != null) {
+            usage.onResponse(message, sizeOf(message));
+        }
         stopServing();
         super.sendMessage(message);
     }
@@ -202,13 +208,13 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
 
     @Override
     void end(Status status, Metadata trailers) {
-        auditEnd(status);
+        noteOutcome(status);
         super.end(status, trailers);
     }
 
     @Override
     public synchronized void close(Status status, Metadata trailers) {
-        auditEnd(status);
+        noteOutcome(status);
         read = null;
         stopServing();
         super.close(status, trailers);
@@ -220,7 +226,29 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         }
     }
 
-    void auditEnd(Status status) {
+    static long sizeOf(Object response) {
+        return response instanceof EncodedMessage encoded
+                ? encoded.sizeBytes()
+                : ((Message) response).getSerializedSize();
+    }
+
+    void countRequest(Q request, boolean isAllowed) {
+        if (usage != null) {
+            usage.onRequest(request, isAllowed);
+        }
+    }
+
+    void countEnd() {
+        if (usage != null) {
+            usage.count();
+        }
+    }
+
+    /** Notes the outcome, for the audit log and the usage. */
+    void noteOutcome(Status status) {
+        if (usage != null) {
+            usage.onClose(status);
+        }
         if (audit != null) {
             audit.onEnd(status);
         }

@@ -37,6 +37,7 @@ final class CallAudit {
     /** The fields of requests that say which user, role, lease, member or lock is meant. */
     private static final Set<String> RECORDED_FIELDS = Set.of(
             "name",
+            "page",
             "user",
             "role",
             "permType",

@@ -2,6 +2,8 @@ package dev.pharos.server.api.grpc;
 
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
@@ -33,12 +35,16 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
-        GrpcResponder.send(call, () -> leases.grant(request));
+        GrpcResponder.send(call, () -> leases.grant(ClientCredentials.current(), tenant(), request));
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> call) {
-        GrpcResponder.send(call, () -> leases.revoke(ClientCredentials.current(), request));
+        GrpcResponder.send(call, () -> leases.revoke(ClientCredentials.current(), tenant(), request));
+    }
+
+    private static Tenant tenant() {
+        return ChargedCall.currentAccount().tenant();
     }
 
     @Override

@@ -152,7 +152,7 @@ final class WatchCall implements WatchSink {
     }
 
     /** A {@code WatchResponse} that encodes itself. */
-    private record WatchResponseMessage(WatchMessage message, ResponseOrigin origin) implements EncodedMessage {
+    record WatchResponseMessage(WatchMessage message, ResponseOrigin origin) implements EncodedMessage {
         @Override
         public long sizeBytes() {
             return message.encodedSize(origin);

@@ -1,13 +1,16 @@
 package dev.pharos.server.api.grpc;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.budget.ChargedCall;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import io.grpc.Metadata;
@@ -23,11 +26,14 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
             EncodedMessageMarshaller.withEncodedResponse(WatchGrpc.getWatchMethod());
 
     private final WatchHub hub;
+    private final TenantQuotas quotas;
     private final Supplier<ResponseOrigin> origin;
 
     private final WatchConfirmations confirmations;
 
-    public WatchService(WatchHub hub, Supplier<ResponseOrigin> origin, WatchConfirmations confirmations) {
+    public WatchService(
+            WatchHub hub, Supplier<ResponseOrigin> origin, WatchConfirmations confirmations, TenantQuotas quotas) {
+        this.quotas = quotas;
         this.confirmations = confirmations;
         this.hub = hub;
         this.origin = origin;
@@ -56,9 +62,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 ? LeaderRequirement.NEEDED
                 : LeaderRequirement.NOT_NEEDED;
         WatchCall watch = new WatchCall(call, origin);
+        String address = ClientCredentials.current().address();
         try {
-            WatchStreamHandle stream =
-                    hub.openStream(watch, new WatchStreamOptions(need, ChargedCall.currentAccount()));
+            Account account = ChargedCall.currentAccount();
+            WatchStreamHandle stream = hub.openStream(
+                    watch,
+                    new WatchStreamOptions(need, account, address, key -> quotas.ofWatch(account.tenant(), key)));
             watch.start(
                     stream,
                     CallHeaders.isSet(headers, CallHeaders.CONFIRMATIONS) ? confirmations.add(stream) : () -> {});

@@ -24,6 +24,9 @@ public final class DiskMetrics {
     /** Streaming a snapshot to a client or member. */
     public final Histogram snapshot;
 
+    /** When this member last sent a backup, in seconds since 1970; 0 if it never has. */
+    public final Gauge lastBackup;
+
     public final Histogram snapshotRecordSync;
     public final Histogram snapshotDbSync;
     public final Histogram snapshotDbSave;
@@ -48,6 +51,8 @@ public final class DiskMetrics {
                 "etcd_disk_backend_snapshot_duration_seconds",
                 "Time to stream a snapshot.",
                 Buckets.exponential(0.01, 2, 17));
+        lastBackup = registry.gauge(
+                "pharos_backup_last_timestamp_seconds", "When this member last sent a backup; 0 if it never has.");
         snapshotRecordSync = registry.histogram(
                 "etcd_snap_fsync_duration_seconds", "Time to sync a snapshot's record to disk.", StandardBuckets.DISK);
         snapshotDbSync = registry.histogram(

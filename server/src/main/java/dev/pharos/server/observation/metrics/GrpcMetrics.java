@@ -10,6 +10,7 @@ import dev.pharos.wire.internal.GoStatusText;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
+import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -151,7 +152,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         private final boolean isUnary;
         private final boolean isForKeysOrLeases;
 
-        /** A wait for a lock is long by its nature. */
+        /** Waits for locks and the checks of {@code pharos doctor} are long by their nature. */
         private final boolean isWait;
 
         Method(MethodDescriptor<?, ?> descriptor) {
@@ -170,7 +171,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
             fullName = descriptor.getFullMethodName();
             isUnary = descriptor.getType() == MethodType.UNARY;
             isForKeysOrLeases = service.equals(KVGrpc.SERVICE_NAME) || service.equals(LeaseGrpc.SERVICE_NAME);
-            isWait = fullName.equals(Multiplexing.AWAIT_TURN);
+            isWait = fullName.equals(Multiplexing.AWAIT_TURN) || service.equals(ConsoleGrpc.SERVICE_NAME);
             requests = isUnary ? unaryRequests : streamRequests;
         }
     }

@@ -2,6 +2,7 @@ package dev.pharos.server.observation.metrics;
 
 import dev.pharos.server.observation.metrics.instrument.Buckets;
 import dev.pharos.server.observation.metrics.instrument.Counter;
+import dev.pharos.server.observation.metrics.instrument.Gauge;
 import dev.pharos.server.observation.metrics.instrument.Histogram;
 import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 
@@ -18,7 +19,12 @@ public final class LeaseMetrics {
     /** The granted TTLs in seconds. */
     public final Histogram ttl;
 
+    public final Gauge count;
+    public final Gauge withoutKeys;
+
     LeaseMetrics(MetricRegistry registry) {
+        count = registry.gauge("pharos_leases", "Leases that exist.");
+        withoutKeys = registry.gauge("pharos_leases_without_keys", "Leases to which no key is attached.");
         granted = registry.counter("etcd_debugging_lease_granted_total", "Leases granted.");
         revoked = registry.counter("etcd_debugging_lease_revoked_total", "Leases revoked.");
         renewed = registry.counter("etcd_debugging_lease_renewed_total", "Renewals handled by this leader.");

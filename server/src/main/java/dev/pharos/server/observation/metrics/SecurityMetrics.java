@@ -14,8 +14,11 @@ public final class SecurityMetrics {
     public final LabelledMetric<Counter> lostAuditRecords;
 
     public final Counter shareRefusals;
+    public final Counter refusals;
 
     SecurityMetrics(MetricRegistry registry) {
+        refusals = registry.counter(
+                "pharos_refusals_total", "Calls and watches refused by a quota, or for lack of space.");
         shareRefusals = registry.counter(
                 "pharos_share_refusals_total", "Calls, watches and responses that their tenant had no memory for.");
         lostAuditRecords =

@@ -13,6 +13,10 @@ public final class ServerInfoMetrics {
     /** Size limit of the store in bytes. */
     public final Gauge quotaBackendBytes;
 
+    /** The heap that keys and leases use, and may use. */
+    public final Gauge keyMemory;
+
+    public final Gauge keyMemoryLimit;
     public final Gauge authRevision;
 
     private final LabelledMetric<Gauge> versions;
@@ -28,6 +32,8 @@ public final class ServerInfoMetrics {
 
     ServerInfoMetrics(MetricRegistry registry) {
         quotaBackendBytes = registry.gauge("etcd_server_quota_backend_bytes", "Size limit of the store in bytes.");
+        keyMemory = registry.gauge("pharos_key_memory_bytes", "Heap that the key index and the leases use.");
+        keyMemoryLimit = registry.gauge("pharos_key_memory_limit_bytes", "Heap that they may use.");
         authRevision = registry.gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
         versions = registry.gauges("etcd_server_version", "1 for the version of this server.", "server_version");
         ids = registry.gauges("etcd_server_id", "1 for the ID of this member, in hexadecimal.", "server_id");

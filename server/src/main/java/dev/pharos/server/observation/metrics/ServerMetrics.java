@@ -8,6 +8,7 @@ import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 
 /** All metrics of one server, in one group per subject. Thread-safe. */
@@ -28,7 +29,9 @@ public final class ServerMetrics {
     private final SecurityMetrics security = new SecurityMetrics(registry);
     private final HealthMetrics health = new HealthMetrics(registry);
     private final V2Metrics v2 = new V2Metrics(registry);
+    private final RegistryMetrics registries = new RegistryMetrics(registry);
     private final GrpcMetrics grpc;
+    private volatile Runnable beforeScrape = () -> {};
     private final Gauge scrapesInFlight;
     private final Counter scrapesSucceeded;
     private final Counter scrapesFailed;
@@ -88,6 +91,26 @@ public final class ServerMetrics {
         return connections;
     }
 
+    public RegistryMetrics registry() {
+        return registries;
+    }
+
+    /** Sets what updates the metrics that are only counted for a scrape. It may block. */
+    public void beforeScrape(Runnable update) {
+        beforeScrape = update;
+    }
+
+    /** Returns all metrics in the Prometheus text format. */
+    public String text() {
+        try {
+            beforeScrape.run();
+        } catch (RuntimeException failure) {
+            // The store may have been compacted or replaced. The other metrics matter more.
+            System.getLogger(ServerMetrics.class.getName()).log(Level.DEBUG, "some metrics are old", failure);
+        }
+        return registry.text();
+    }
+
     public V2Metrics v2() {
         return v2;
     }
@@ -108,7 +131,7 @@ public final class ServerMetrics {
     public void write(OutputStream out) {
         scrapesInFlight.increment();
         try {
-            out.write(registry.text().getBytes(StandardCharsets.UTF_8));
+            out.write(text().getBytes(StandardCharsets.UTF_8));
             out.flush();
             scrapesSucceeded.increment();
         } catch (IOException e) {

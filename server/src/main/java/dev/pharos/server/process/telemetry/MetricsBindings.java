@@ -5,6 +5,7 @@ import dev.pharos.kvstore.apply.CommandKind;
 import dev.pharos.kvstore.apply.LoadedState;
 import dev.pharos.kvstore.apply.SnapshotInstaller;
 import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.mvcc.MvccStore;
@@ -21,6 +22,7 @@ import dev.pharos.server.config.FeatureGate;
 import dev.pharos.server.config.SecurityOptions;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.RequestMetrics.Times;
@@ -45,10 +47,15 @@ import java.util.stream.Collectors;
 public final class MetricsBindings {
     private MetricsBindings() {}
 
-    public static void bind(ServerMetrics metrics, MemberContext member, ServerOptions options) {
+    public static void bind(ServerMetrics metrics, MemberContext member, ComponentOptions options) {
         bindRaft(metrics, member);
         bindStore(metrics, member::store);
-        bindServerInfo(metrics, member, options);
+        bindServerInfo(metrics, member, options.options());
+        LeaseStore leases = member.applied().leases();
+        metrics.leases().count.setSource(leases::size);
+        metrics.leases().withoutKeys.setSource(leases::countWithoutKeys);
+        metrics.serverInfo().keyMemory.setSource(() -> member.store().indexBytes() + leases.heapBytes());
+        metrics.serverInfo().keyMemoryLimit.set(options.memory().keyBytes());
         bindV2(metrics.v2(), () -> member.applied().v2().statistics());
     }
 

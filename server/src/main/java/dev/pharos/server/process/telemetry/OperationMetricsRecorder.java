@@ -3,6 +3,7 @@ package dev.pharos.server.process.telemetry;
 import dev.pharos.kvstore.operations.OperationListener;
 import dev.pharos.server.observation.metrics.RequestMetrics.Times;
 import dev.pharos.server.observation.metrics.ServerMetrics;
+import java.time.Instant;
 
 /** Records metrics of operations that don't go through the log, such as reads. Thread-safe. */
 public final class OperationMetricsRecorder implements OperationListener {
@@ -87,5 +88,6 @@ public final class OperationMetricsRecorder implements OperationListener {
     @Override
     public void snapshotSent(long nanos) {
         metrics.disk().snapshot.observeNanosAsSeconds(nanos);
+        metrics.disk().lastBackup.set(Instant.now().getEpochSecond());
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.server.api.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.api.console.cluster.ProblemKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ class ConsoleFilesTest {
                 TEXT.matcher(Files.readString(source)).results().forEach(text -> texts.add(text.group(1)));
             }
         }
+        Stream.of(ProblemKind.values()).forEach(kind -> texts.addAll(List.of(kind.title(), kind.step())));
         Map<String, String> chinese = TRANSLATION
                 .matcher(Files.readString(SOURCES.resolve("zh.js")))
                 .results()

@@ -153,7 +153,7 @@ class ConsolePagesTest {
 
     @Test
     void bad_requests_are_explained() {
-        assertThat(client.get("/ui/api/nothing").body()).contains("the pages are access, coordination");
+        assertThat(client.get("/ui/api/nothing").body()).contains("the pages are access, bundle");
         assertThat(client.get("/ui/api/keys?revision=x").body()).contains("revision must be a whole number");
         assertThat(client.get("/ui/api/keys?revision=99999999").body()).contains("the newest one of this member is");
         assertThat(client.get("/ui/api/keys?time=noon").body()).contains("time must look like");

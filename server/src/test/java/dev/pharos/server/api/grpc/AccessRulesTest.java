@@ -2,6 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import io.grpc.ServerServiceDefinition;
@@ -24,7 +25,8 @@ class AccessRulesTest {
                         null,
                         null,
                         Optional.empty(),
-                        new AuthInterceptor.Limits(128, new FairBudget(0))))
+                        new AuthInterceptor.Limits(128, new FairBudget(0)),
+                        new TrafficMeter(0, () -> {})))
                 .hasMessageContaining("etcdserverpb.KV/New has no access rule");
     }
 }

@@ -5,6 +5,8 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.cluster.peer.client.PeerRejectedException;
+import dev.pharos.wire.internal.CompletionCause;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -32,6 +34,8 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final int MAX_SNAPSHOTS = 256;
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long POLL_WAIT_MILLIS = 250;
+    private static final long DOCTOR_WAIT_MILLIS = 3000;
+    private static final CompletableFuture<?> ANSWERED = CompletableFuture.completedFuture(null);
 
     private final MemberContext member;
     private final MemberReporter reporter;
@@ -42,8 +46,8 @@ public final class ClusterMonitor implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("console-monitor", true));
     private final Map<Long, MemberStatus> statuses = new ConcurrentHashMap<>();
 
-    /** The members whose answer is outstanding. */
-    private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+    /** The last question to each member. Changed under the lock of {@code this}. */
+    private final Map<Long, CompletableFuture<?>> questions = new ConcurrentHashMap<>();
 
     /** Oldest first. Guarded by {@code this}, like the fields below. */
     private final Deque<ClusterSnapshot> snapshots = new ArrayDeque<>();
@@ -57,6 +61,11 @@ public final class ClusterMonitor implements AutoCloseable {
      * @param report empty for a member of etcd, which only tells its version
      */
     public record MemberStatus(String version, Optional<MemberReport> report, long receivedMillis) {
+        /** A member whose answer is older than ten seconds may have recovered since. */
+        boolean isCurrent(ClusterSnapshot cluster) {
+            return cluster.sinceMillis() - receivedMillis < 10_000;
+        }
+
         static MemberStatus of(MemberReport report) {
             return new MemberStatus(report.version(), Optional.of(report), System.currentTimeMillis());
         }
@@ -82,6 +91,7 @@ public final class ClusterMonitor implements AutoCloseable {
      */
     public void start(Runnable afterSample) {
         timeline.load(member.store().revision());
+        reporter.start(hasOldData());
         sample(afterSample);
         Future<?> unused = thread.scheduleWithFixedDelay(() -> sample(afterSample), 1, 1, TimeUnit.SECONDS);
     }
@@ -91,11 +101,16 @@ public final class ClusterMonitor implements AutoCloseable {
             ClusterSnapshot current = current();
             remember(current);
             timeline.sample(member.store().revision(), current.sinceMillis());
-            reporter.sample();
+            reporter.sample(hasOldData());
             afterSample.run();
         } catch (RuntimeException failure) {
             LOG.log(System.Logger.Level.WARNING, "a periodic check of this member has failed", failure);
         }
+    }
+
+    private boolean hasOldData() {
+        long dueMillis = System.currentTimeMillis() - ClusterRules.BACKUP_INTERVAL.toMillis();
+        return timeline.revisionAt(dueMillis).orElse(0) > 1;
     }
 
     private synchronized void remember(ClusterSnapshot current) {
@@ -148,19 +163,37 @@ public final class ClusterMonitor implements AutoCloseable {
         return Map.copyOf(statuses);
     }
 
+    /** Waits longer than {@link #statuses} does, and returns the connected members that have still not answered. */
+    public List<ClusterMember> findSilentMembers() {
+        Future<?> unused = poll();
+        CompletableFuture.allOf(questions.values().toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, DOCTOR_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        ClusterSnapshot cluster = current();
+        return cluster.members().stream()
+                .filter(each -> !cluster.unreachable().contains(each.id())
+                        && Optional.ofNullable(statuses.get(each.id()))
+                                .filter(last -> last.isCurrent(cluster))
+                                .isEmpty())
+                .toList();
+    }
+
     private synchronized CompletableFuture<?> poll() {
         if (System.nanoTime() - lastPollNanos >= POLL_INTERVAL_NANOS) {
             lastPollNanos = System.nanoTime();
             ClusterSnapshot cluster = current();
             statuses.keySet()
                     .retainAll(cluster.members().stream().map(ClusterMember::id).toList());
+            questions.values().removeIf(CompletableFuture::isDone);
             statuses.put(member.memberId(), MemberStatus.of(reporter.report()));
             List<CompletableFuture<?>> answers = new ArrayList<>();
             for (ClusterMember peer : cluster.members()) {
                 if (peer.id() != member.memberId()
                         && !cluster.unreachable().contains(peer.id())
-                        && asked.add(peer.id())) {
-                    answers.add(ask(peer));
+                        && questions.getOrDefault(peer.id(), ANSWERED).isDone()) {
+                    CompletableFuture<?> answer = ask(peer);
+                    questions.put(peer.id(), answer);
+                    answers.add(answer);
                 }
             }
             lastPoll = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
@@ -173,11 +206,13 @@ public final class ClusterMonitor implements AutoCloseable {
     private CompletableFuture<?> ask(ClusterMember peer) {
         return peers.report(peer)
                 .thenApply(json -> MemberStatus.of(MemberReporter.parse(json)))
-                .exceptionallyCompose(noReport -> peers.version(peer)
-                        .thenApply(version ->
-                                new MemberStatus("etcd " + version, Optional.empty(), System.currentTimeMillis())))
+                .exceptionallyCompose(noReport -> !(CompletionCause.of(noReport) instanceof PeerRejectedException)
+                        ? CompletableFuture.failedFuture(noReport)
+                        : peers.version(peer)
+                                .thenApply(version -> new MemberStatus(
+                                        "etcd " + version, Optional.empty(), System.currentTimeMillis())))
                 .thenAccept(status -> statuses.put(peer.id(), status))
-                .handle((stored, failure) -> asked.remove(peer.id()));
+                .handle((stored, failure) -> null);
     }
 
     /** Waits for a sample in progress, because it uses the store and the data directory. */

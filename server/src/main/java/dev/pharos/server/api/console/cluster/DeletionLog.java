@@ -79,6 +79,11 @@ public final class DeletionLog {
         }
     }
 
+    /** Returns whether a revision is known to be the expiry of a lease. */
+    public boolean isExpiry(long revision) {
+        return find(revision).map(Deletion::cause).equals(Optional.of(Cause.LEASE_EXPIRED));
+    }
+
     /** Returns the command that deleted keys in a revision; empty if it is too long ago. */
     public synchronized Optional<Deletion> find(long revision) {
         return Optional.ofNullable(deletions.get(revision));

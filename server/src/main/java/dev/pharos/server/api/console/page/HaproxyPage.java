@@ -8,7 +8,7 @@ import com.google.gson.stream.JsonReader;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.server.api.console.cluster.ClusterProblem;
-import dev.pharos.server.api.console.cluster.DeletionLog;
+import dev.pharos.server.api.console.cluster.ProblemKind;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.io.ByteArrayInputStream;
@@ -86,11 +86,12 @@ final class HaproxyPage {
         List<ClusterProblem> problems = page.proxies().stream()
                 .filter(proxy -> !proxy.problem().isEmpty() || proxy.pinned().isPresent())
                 .map(proxy -> new ClusterProblem(
-                        proxy.problem().isEmpty() ? "proxy-pinned" : "proxy-failing",
+                        proxy.problem().isEmpty() ? ProblemKind.PROXY_PINNED : ProblemKind.PROXY_FAILING,
                         false,
                         Map.of("proxy", proxy.name())))
                 .collect(Collectors.toCollection(ArrayList::new));
-        page.stopped.forEach(name -> problems.add(new ClusterProblem("proxy-stopped", false, Map.of("proxy", name))));
+        page.stopped.forEach(
+                name -> problems.add(new ClusterProblem(ProblemKind.PROXY_STOPPED, false, Map.of("proxy", name))));
         return problems;
     }
 
@@ -113,11 +114,7 @@ final class HaproxyPage {
         return !status.isLive()
                 && !request.keys().isChangedLater(status)
                 && request.isRecent(status.modifiedRevision(), STOPPED_WARNING)
-                && request.sources()
-                        .deletions()
-                        .find(status.modifiedRevision())
-                        .filter(deletion -> deletion.cause() == DeletionLog.Cause.LEASE_EXPIRED)
-                        .isPresent();
+                && request.sources().deletions().isExpiry(status.modifiedRevision());
     }
 
     private String nameOf(Bytes statusKey) {

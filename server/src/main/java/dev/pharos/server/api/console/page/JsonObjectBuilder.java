@@ -29,6 +29,10 @@ public final class JsonObjectBuilder {
         return this;
     }
 
+    boolean has(String name) {
+        return object.has(name);
+    }
+
     private static JsonElement toJson(Object value) {
         if (value instanceof Collection<?> values) {
             JsonArray array = new JsonArray();

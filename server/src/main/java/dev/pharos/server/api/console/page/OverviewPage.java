@@ -4,8 +4,10 @@ import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.server.api.console.cluster.ClusterMonitor.MemberStatus;
 import dev.pharos.server.api.console.cluster.ClusterProblem;
+import dev.pharos.server.api.console.cluster.ClusterRules;
 import dev.pharos.server.api.console.cluster.ClusterSnapshot;
 import dev.pharos.server.api.console.cluster.MemberReport;
+import dev.pharos.server.api.console.cluster.ProblemKind;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
 import dev.pharos.wire.value.KeyRange;
@@ -21,25 +23,45 @@ final class OverviewPage {
     private static final int MAX_SERVICE_PROBLEMS = 10;
     private static final int MAX_EVENTS = 10;
     private static final int MAX_CHANGES = 200;
-    private static final Duration VANISHED_SERVICE_WARNING = Duration.ofMinutes(15);
+    static final Duration VANISHED_SERVICE_WARNING = Duration.ofMinutes(15);
 
     private final PageRequest request;
-    private final List<ClusterProblem> problems = new ArrayList<>();
+    private final List<ClusterProblem> problems;
     private final JsonObjectBuilder json = new JsonObjectBuilder();
 
-    private OverviewPage(PageRequest request) {
+    private OverviewPage(PageRequest request, List<ClusterProblem> problems) {
+        this.problems = problems;
         this.request = request;
     }
 
+    /** The browser translates the texts of problems before it fills in their details. */
     static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+        List<ClusterProblem> problems = new ArrayList<>();
+        return render(request, problems)
+                .with(
+                        "problems",
+                        problems.stream()
+                                .map(problem -> new JsonObjectBuilder()
+                                        .with("code", problem.kind().code())
+                                        .with("isCritical", problem.isCritical())
+                                        .with("title", problem.kind().title())
+                                        .with("step", problem.kind().step())
+                                        .with("command", problem.command())
+                                        .with("details", problem.details()))
+                                .toList());
+    }
+
+    /** Renders all but the problems, which it adds to a list. */
+    static JsonObjectBuilder render(PageRequest request, List<ClusterProblem> problems) throws InterruptedException {
         // Reports are about the present only.
         Map<Long, MemberStatus> statuses =
                 request.isPast() ? Map.of() : request.sources().cluster().statuses();
-        OverviewPage page = new OverviewPage(request);
+        OverviewPage page = new OverviewPage(request, problems);
         request.cluster().ifPresent(cluster -> page.addCluster(cluster, statuses));
         page.addServices();
         page.addVanishedServices();
         page.problems.addAll(HaproxyPage.problems(request));
+        page.problems.addAll(SitesPage.problems(request));
         page.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
         return page.json
                 .with("keys", request.keys().count(KeyRange.all()))
@@ -47,20 +69,12 @@ final class OverviewPage {
                         "oldestTime",
                         request.timeOf(
                                 Math.max(2, request.sources().member().store().compactRevision())))
-                .with("events", page.events())
-                .with(
-                        "problems",
-                        page.problems.stream()
-                                .map(problem -> new JsonObjectBuilder()
-                                        .with("code", problem.code())
-                                        .with("isCritical", problem.isCritical())
-                                        .with("details", problem.details()))
-                                .toList());
+                .with("events", page.events());
     }
 
     private void addCluster(ClusterSnapshot cluster, Map<Long, MemberStatus> statuses) {
-        problems.addAll(ClusterProblem.find(cluster, statuses));
-        Map<Long, MemberReport> reports = ClusterProblem.currentReports(cluster, statuses);
+        problems.addAll(ClusterRules.findProblems(cluster, statuses));
+        Map<Long, MemberReport> reports = ClusterRules.currentReports(cluster, statuses);
         List<JsonObjectBuilder> members = new ArrayList<>();
         for (ClusterMember member : cluster.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::name))
@@ -70,7 +84,7 @@ final class OverviewPage {
             members.add(describe(member, cluster)
                     .with("version", status.map(MemberStatus::version))
                     .with("traffic", status.flatMap(OverviewPage::traffic))
-                    .with("lag", report.map(current -> ClusterProblem.lag(current, reports)))
+                    .with("lag", report.map(current -> ClusterRules.lag(current, reports)))
                     .with("storage", report.map(current -> describe(current.storage())))
                     .with(
                             "certificates",
@@ -144,8 +158,8 @@ final class OverviewPage {
                 .distinct()
                 .filter(service -> !registry.hasInstances(service) && !request.isFull())
                 .limit(MAX_SERVICE_PROBLEMS)
-                .forEach(service -> problems.add(
-                        new ClusterProblem("service-vanished", false, Map.of("service", request.counted(service)))));
+                .forEach(service -> problems.add(ClusterProblem.warning(
+                        ProblemKind.SERVICE_VANISHED, Map.of("service", request.counted(service)))));
     }
 
     /** Counts instances, which arrive service by service, and reports the services that nobody can call. */
@@ -171,8 +185,8 @@ final class OverviewPage {
 
         void endService() {
             if (!isCallable && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
-                problems.add(
-                        new ClusterProblem("service-unavailable", true, Map.of("service", request.counted(service))));
+                problems.add(new ClusterProblem(
+                        ProblemKind.SERVICE_UNAVAILABLE, true, Map.of("service", request.counted(service))));
             }
         }
     }

@@ -4,44 +4,63 @@ import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.api.console.cluster.ClusterMonitor;
 import dev.pharos.server.api.console.cluster.ClusterProblem;
+import dev.pharos.server.api.console.cluster.ClusterRules;
 import dev.pharos.server.api.console.cluster.ClusterSnapshot;
+import dev.pharos.server.api.console.cluster.DataComparison;
 import dev.pharos.server.api.console.cluster.DeletionLog;
+import dev.pharos.server.api.console.usage.ClusterUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Renders the data of the console's pages by their names. Thread-safe; rendering blocks. */
 public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
-            "revision time folder filter service port prefix from key version text values lease proxy generation user"
+            ("revision time folder filter service port prefix from key version text values lease proxy generation user"
+                            + " address window sort quick")
                     .split(" "));
 
     /** Pages that have to look at every key say that they are incomplete after this time. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
 
-    private static final Map<String, Page> PAGES = Map.of(
-            "overview", OverviewPage::render,
-            "services", ServicesPage::render,
-            "sites", SitesPage::render,
-            "coordination", CoordinationPage::render,
-            "keys", KeysPage::render,
-            "leases", LeasesPage::render,
-            "haproxy", HaproxyPage::render,
-            "access", AccessPage::render,
-            "search", KeySearch::render);
+    private static final Map<String, Page> PAGES = Map.ofEntries(
+            Map.entry("overview", OverviewPage::render),
+            Map.entry("services", ServicesPage::render),
+            Map.entry("sites", SitesPage::render),
+            Map.entry("coordination", CoordinationPage::render),
+            Map.entry("keys", KeysPage::render),
+            Map.entry("leases", LeasesPage::render),
+            Map.entry("haproxy", HaproxyPage::render),
+            Map.entry("access", AccessPage::render),
+            Map.entry("search", KeySearch::render),
+            Map.entry("top", TopPage::render),
+            Map.entry("quotas", TopPage::renderQuotas),
+            Map.entry("doctor", DoctorPage::render),
+            Map.entry("bundle", DoctorPage::renderBundle));
 
     /** Prometheus waits for ten seconds by default. */
     private static final Duration PROMETHEUS_TIME_LIMIT = Duration.ofSeconds(5);
+
+    /** These are too expensive to be repeated for every change. */
+    public static final Set<String> NOT_STREAMED = Set.of("search", "doctor", "bundle");
 
     private interface Page {
         JsonObjectBuilder render(PageRequest request) throws InterruptedException;
     }
 
     /** Where the pages get their data. */
-    public record Sources(MemberContext member, ClusterMonitor cluster, DeletionLog deletions, LeaseExpiries leases) {}
+    public record Sources(
+            MemberContext member,
+            ClusterMonitor cluster,
+            DeletionLog deletions,
+            LeaseExpiries leases,
+            ClusterUsage usage,
+            DataComparison data,
+            Supplier<String> metrics) {}
 
     /** The data of a page, and the revision that they show. */
     public record Rendered(JsonObjectBuilder data, long revision) {}
@@ -79,8 +98,8 @@ public final class PageRenderer {
     public JsonObjectBuilder status() throws InterruptedException {
         Map<Long, ClusterMonitor.MemberStatus> statuses = sources.cluster().statuses();
         ClusterSnapshot cluster = sources.cluster().current();
-        List<ClusterProblem> problems = ClusterProblem.find(cluster, statuses);
         ReadView view = sources.member().store().view();
+        List<ClusterProblem> problems = ClusterRules.findProblems(cluster, statuses);
         return new JsonObjectBuilder()
                 .with("time", System.currentTimeMillis())
                 .with("member", cluster.nameOf(sources.member().memberId()))

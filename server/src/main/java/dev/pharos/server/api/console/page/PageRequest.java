@@ -22,6 +22,7 @@ final class PageRequest {
     private final PageRenderer.Sources sources;
     private final Map<String, String> parameters;
     private final Viewer viewer;
+    private final Duration timeLimit;
     private final KeyReader keys;
     private final long nowMillis = System.currentTimeMillis();
     private final boolean isPast;
@@ -32,6 +33,7 @@ final class PageRequest {
         this.sources = sources;
         this.parameters = parameters;
         this.viewer = viewer;
+        this.timeLimit = timeLimit;
         this.isPast = parameters.containsKey("revision") || parameters.containsKey("time");
         OptionalLong wanted = parameters.containsKey("revision") ? number("revision") : revisionAtTime();
         ReadView view = sources.member().store().view();
@@ -45,6 +47,11 @@ final class PageRequest {
                     410, "revision " + revision + " has been compacted; the oldest one is " + view.compactRevision());
         }
         this.keys = new KeyReader(view, revision, viewer, timeLimit);
+    }
+
+    /** Returns the same request with the newest keys, and with all its time left. */
+    PageRequest renewed() {
+        return new PageRequest(sources, parameters, viewer, timeLimit);
     }
 
     private OptionalLong revisionAtTime() {

@@ -1,5 +1,7 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.server.api.console.cluster.ClusterProblem;
+import dev.pharos.server.api.console.cluster.ProblemKind;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
@@ -24,6 +26,7 @@ import java.util.Set;
 /** The links from other sites, and where the calls of the services with failover go once they have settled. */
 final class SitesPage {
     private static final int MAX_LINK_KEYS = 1000;
+    private static final int MAX_LINK_BYTES = 1 << 20;
     private static final int MAX_SERVICES = 500;
 
     private final PageRequest request;
@@ -33,14 +36,39 @@ final class SitesPage {
     private SitesPage(PageRequest request) {
         this.request = request;
         this.registry = new RegistryReader(request).layout();
+        this.links = readLinks(request.keys());
+    }
+
+    static List<SiteLink> readLinks(KeyReader keys) {
         Map<String, Bytes> values = new HashMap<>();
-        request.keys().scan(KeyRange.prefix(Bytes.fromUtf8(SiteKeys.LINKS)), pair -> {
-            values.put(
-                    request.counted(pair.key().toUtf8()),
-                    Bytes.fromUtf8(request.counted(pair.value().toUtf8())));
-            return values.size() < MAX_LINK_KEYS && !request.isFull();
+        long[] bytes = {0};
+        keys.scan(KeyRange.prefix(Bytes.fromUtf8(SiteKeys.LINKS)), pair -> {
+            bytes[0] += pair.encoded().length();
+            values.put(pair.key().toUtf8(), pair.value());
+            return values.size() < MAX_LINK_KEYS && bytes[0] < MAX_LINK_BYTES;
         });
-        this.links = SiteLink.readAll(values);
+        return SiteLink.readAll(values);
+    }
+
+    /** Returns the links that don't work. The first copy may take its time. */
+    static List<ClusterProblem> problems(PageRequest request) {
+        return readLinks(request.keys()).stream()
+                .filter(link -> link.state() != SiteLink.State.CURRENT
+                        && !link.problem().isEmpty())
+                .map(link -> ClusterProblem.warning(
+                        ProblemKind.LINK_STALE,
+                        Map.of(
+                                "site",
+                                link.site(),
+                                "prefix",
+                                link.prefix(),
+                                "state",
+                                link.describe(momentOf(request)))))
+                .toList();
+    }
+
+    private static Instant momentOf(PageRequest request) {
+        return Instant.ofEpochMilli(request.moment().orElseGet(System::currentTimeMillis));
     }
 
     static JsonObjectBuilder render(PageRequest request) {
@@ -48,7 +76,7 @@ final class SitesPage {
     }
 
     private JsonObjectBuilder render() {
-        Instant now = Instant.ofEpochMilli(request.moment().orElseGet(System::currentTimeMillis));
+        Instant now = momentOf(request);
         RegistryReader local = new RegistryReader(request);
         List<JsonObjectBuilder> services = new ArrayList<>();
         Optional<Bytes> stop = request.keys().walk(local.rangeOf(""), entry -> {

@@ -46,9 +46,10 @@ import java.util.function.Function;
  * member rejected the request, and with {@link PeerUnreachableException} if none responded. Thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
-    /** Where a member serves its report for the console. etcd lacks this path and the next two. */
+    /** Where a member serves its report for the console. etcd lacks this path and the next three. */
     public static final String REPORT_PATH = "/members/report";
 
+    public static final String USAGE_PATH = "/members/usage/";
     public static final String WATCHED_PATH = "/members/watched";
 
     public static final String RENEWALS_PATH = "/members/renewals";
@@ -121,9 +122,17 @@ public final class PeerClient implements AutoCloseable {
 
     /** Fetches what a member reports for the console, as JSON. Members of etcd reject this request. */
     public CompletableFuture<String> report(ClusterMember member) {
+        return fetchText(member, REPORT_PATH);
+    }
+
+    /** Fetches who has used a member in the last minute or hour, as JSON. Members of etcd reject this request. */
+    public CompletableFuture<String> usage(ClusterMember member, String window) {
+        return fetchText(member, USAGE_PATH + window);
+    }
+
+    private CompletableFuture<String> fetchText(ClusterMember member, String path) {
         return tryInTurn(
-                member.peerUrls(),
-                url -> get(url + REPORT_PATH).thenApply(response -> new String(response.body(), UTF_8)));
+                member.peerUrls(), url -> get(url + path).thenApply(response -> new String(response.body(), UTF_8)));
     }
 
     /** Asks the leader to promote a learner to a voting member. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,7 +30,7 @@ public final class LabelledMetric<T extends Instrument> {
      * Sorted by label text, the order in which they are written. Children are added only while holding the lock on this
      * object.
      */
-    private final ConcurrentSkipListMap<String, T> children = new ConcurrentSkipListMap<>();
+    private volatile ConcurrentSkipListMap<String, T> children = new ConcurrentSkipListMap<>();
 
     LabelledMetric(Supplier<T> factory, String... names) {
         this.names = List.of(names);
@@ -46,6 +47,13 @@ public final class LabelledMetric<T extends Instrument> {
         String key = text(values);
         T child = children.get(key);
         return child == null ? add(key) : child;
+    }
+
+    /** Replaces all children by those that the caller creates. A scrape sees either the old or the new ones. */
+    public void replaceAll(Consumer<LabelledMetric<T>> creating) {
+        LabelledMetric<T> next = new LabelledMetric<>(factory, names.toArray(String[]::new));
+        creating.accept(next);
+        children = next.children;
     }
 
     private synchronized T add(String key) {

@@ -76,16 +76,16 @@ public final class MetricRegistry {
     }
 
     private <T extends Instrument> T single(Heading heading, T instrument) {
-        register(heading, Map.of("", instrument));
+        register(heading, () -> Map.of("", instrument));
         return instrument;
     }
 
     private <T extends Instrument> LabelledMetric<T> labelled(Heading heading, LabelledMetric<T> labelled) {
-        register(heading, labelled.children());
+        register(heading, labelled::children);
         return labelled;
     }
 
-    private void register(Heading heading, Map<String, ? extends Instrument> children) {
+    private void register(Heading heading, Supplier<Map<String, ? extends Instrument>> children) {
         if (!NAME.matcher(heading.name()).matches()) {
             throw new IllegalArgumentException("invalid metric name: " + heading.name());
         }
@@ -109,12 +109,12 @@ public final class MetricRegistry {
         }
     }
 
-    private record Family(Heading heading, Map<String, ? extends Instrument> children) {
+    private record Family(Heading heading, Supplier<Map<String, ? extends Instrument>> children) {
         void write(StringBuilder out) {
             int start = out.length();
             out.append(heading.text());
             int headingEnd = out.length();
-            children.forEach((labels, instrument) -> write(out, labels, instrument));
+            children.get().forEach((labels, instrument) -> write(out, labels, instrument));
             if (out.length() == headingEnd) {
                 out.setLength(start);
             }

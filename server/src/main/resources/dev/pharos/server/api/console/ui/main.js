@@ -9,6 +9,7 @@ import { LeasesPage } from './pages/leases.js';
 import { OverviewPage } from './pages/overview.js';
 import { ServicesPage } from './pages/services.js';
 import { SitesPage } from './pages/sites.js';
+import { TopPage } from './pages/top.js';
 import { linkTo, linkWith, route } from './route.js';
 import { SearchDialog } from './search.js';
 import { formatTime, language, loadLanguage, t, translations } from './text.js';
@@ -24,6 +25,7 @@ const PAGES = {
   keys: { title: () => t('Keys'), View: KeysPage },
   leases: { title: () => t('Leases'), View: LeasesPage },
   haproxy: { title: () => 'HAProxy', View: HaproxyPage },
+  top: { title: () => t('Top'), View: TopPage },
   access: { title: () => t('Access'), View: AccessPage },
 };
 

@@ -246,8 +246,6 @@ export default {
   'Member {member} is {entries} entries behind': '成员 {member} 落后 {entries} 条日志',
   'This is normal after a start. If it stays so, check its disk and its network.': '刚启动时属于正常现象。如果一直如此，请检查它的磁盘和网络。',
   'The store is full, and writes are rejected': '存储已满，写入被拒绝',
-  'Delete the keys that you don’t need. Then drop the history, which also ends the time slider’s past:':
-    '请删除不需要的键，然后清除历史（时间滑块也将无法再回到过去）：',
   'Show the keys': '查看键',
   'The members have different data, and requests are rejected': '各成员的数据不一致，请求被拒绝',
   'Find the member whose hash differs, replace it, and then disarm the alarm:': '请找出哈希值不同的成员并替换它，然后解除告警：',
@@ -401,4 +399,88 @@ export default {
   'to other sites': '到其他站点',
   'Calls from this site': '来自本站点的调用',
   'No service is exported or fails over': '没有服务被导出或启用故障转移',
+  'Top': '用量排行',
+  'Calls': '调用',
+  'Writes': '写入',
+  'Written': '写入量',
+  'Read': '读取量',
+  'Refused': '被拒绝',
+  'Watches': '监听',
+  'Live': '当前数据',
+  'Quotas': '配额',
+  'Writes a second': '每秒写入次数',
+  'Written a second': '每秒写入量',
+  'Nobody has a quota': '尚未设置任何配额',
+  'This page needs the role root, because it shows all users and keys.': '此页面会显示所有用户和键，因此需要 root 角色。',
+  '(no folder)': '（无目录）',
+  'This page always shows the present.': '此页面始终显示当前状态。',
+  'The keys are still being counted.': '仍在统计键。',
+  'Without the calls and watches of members that are down, or are etcd: {members}':
+    '不含已停止的成员或 etcd 成员的调用和监听：{members}',
+  'Last minute': '最近一分钟',
+  'Last hour': '最近一小时',
+  'Order': '排序',
+  'Everything': '综合',
+  'Prefixes': '前缀',
+  'Addresses': '地址',
+  'Show who causes it': '查看来源',
+  'One more failure stops the cluster: {up} of {voters} voters are up': '再有一个故障集群就会停止：{voters} 个投票成员中有 {up} 个在线',
+  'Bring back the voters that are down, and don’t restart any other. A cluster needs three voters to survive a failure; see “Grow” in docs/operate/operations.md.':
+    '请恢复已停止的投票成员，不要重启其他成员。集群需要三个投票成员才能承受一次故障；参见 docs/operate/operations.md 中的“Grow”。',
+  'The disk of {member} takes {millis} ms for a write': '{member} 的磁盘每次写入耗时 {millis} 毫秒',
+  'A good one takes less than 10. Stop what else uses it, or give --wal-dir a disk of its own. Until then, let another member lead, if there is one:':
+    '正常的磁盘应低于 10 毫秒。请停止其他占用它的程序，或为 --wal-dir 单独分配磁盘。在此之前，如有其他成员，请让它担任领导者：',
+  'A round trip from {member} to {peer} takes {millis} ms': '从 {member} 到 {peer} 的往返耗时 {millis} 毫秒',
+  'Writes wait for it. Check the network, and whether both machines have processor time to spare. Distant sites need a cluster each; see docs/operate/sites.md.':
+    '写入需要等待它。请检查网络，以及两台机器的处理器是否有余量。相距较远的站点应各自部署集群；参见 docs/operate/sites.md。',
+  'The members run different versions: {versions}': '各成员的版本不同：{versions}',
+  'This is normal during an upgrade. Finish it, one member at a time:': '升级期间这是正常的。请逐个成员完成升级：',
+  'The keys of {member} differ from those of {others} at revision {revision}':
+    '在修订版本 {revision}，{member} 的键与 {others} 的不同',
+  'Keep a copy of its data directory, and replace it; see “Replace a dead member” in docs/operate/operations.md.':
+    '请保留其数据目录的副本并替换该成员；参见 docs/operate/operations.md 中的“Replace a dead member”。',
+  'Stop the client that fills it, and delete the keys that you don’t need. Then drop the history:':
+    '请停止写满存储的客户端，删除不需要的键，然后清除历史：',
+  'Keys and leases take {percent}% of their memory on {member}': '在 {member} 上，键和租约已占用其内存的 {percent}%',
+  'Stop the client that creates them, delete what you don’t need, and compact. Or raise PHAROS_HEAP.':
+    '请停止创建它们的客户端，删除不需要的内容并压缩，或调大 PHAROS_HEAP。',
+  'The store of {member} has grown by {kilobytes} KiB in a minute': '{member} 的存储在一分钟内增长了 {kilobytes} KiB',
+  'At this rate it is full before its history may be compacted. Stop or limit the client that writes so much:':
+    '按此速度，存储会在历史可被压缩之前写满。请停止或限制大量写入的客户端：',
+  'Member {member} has refused {calls} calls in a minute, because of a quota or for lack of space':
+    '成员 {member} 在一分钟内因配额或空间不足拒绝了 {calls} 次调用',
+  'Stop or mend the client, or give it more. The member’s log has the reason after “refusing writes”.':
+    '请停止或修复该客户端，或提高其配额。原因见成员日志中“refusing writes”之后的内容。',
+  '{leases} leases have no keys': '{leases} 个租约没有关联任何键',
+  'A client probably grants leases, and neither uses nor revokes them. Restart or limit it:':
+    '可能有客户端申请租约后既不使用也不撤销。请重启或限制它：',
+  'Member {member} sends {events} events a second, {watchers} for each write':
+    '成员 {member} 每秒发送 {events} 个事件，平均每次写入 {watchers} 个',
+  'Many clients watch a key that changes often. Write it less often, or limit its writes:':
+    '许多客户端在监听一个频繁变化的键。请降低写入频率，或限制对它的写入：',
+  'No member has sent a backup yet': '还没有成员发送过备份',
+  'The last backup is {hours} hours old': '上次备份是在 {hours} 小时前',
+  'Take one at least every day, and keep it on another machine:': '请至少每天备份一次，并保存到另一台机器上：',
+  'Whatever reaches {member} at {url} may read and change everything': '任何能通过 {url} 访问 {member} 的程序都可以读取和修改全部数据',
+  'Set up TLS and users, as docs/operate/security.md shows. The last step is:':
+    '请按 docs/operate/security.md 配置 TLS 和用户。最后一步是：',
+  'Member {member} takes passwords without TLS at {url}': '成员 {member} 在 {url} 上不经 TLS 接收密码',
+  'Use https client URLs with --cert-file and --key-file; see docs/operate/security.md.':
+    '请使用 https 客户端地址以及 --cert-file 和 --key-file；参见 docs/operate/security.md。',
+  'Member {member} runs with {flag}': '成员 {member} 以 {flag} 运行',
+  'That can cost acknowledged writes or the quorum. Remove the flag, and restart the member:':
+    '这可能导致已确认的写入或法定人数丢失。请去掉该参数并重启成员：',
+  'The copy of {prefix} from the site {site} is {state}': '来自站点 {site} 的 {prefix} 副本状态为 {state}',
+  'Check that this site’s agents with --import run, and that they reach the other site.':
+    '请检查本站点带 --import 的代理是否在运行，以及能否访问对方站点。',
+  'Unused leases': '未使用的租约',
+  'These members have different keys at revision {revision}, and no side has a majority: {members}':
+    '这些成员在修订版本 {revision} 的键不同，且没有一方占多数：{members}',
+  'Replace none of them yet. Start the members that are down, and check again. If no majority agrees, restore a backup.':
+    '暂时不要替换其中任何一个。请启动已停止的成员后再检查。如果没有多数成员一致，请从备份恢复。',
+  'Member {member} is stuck at entry {entry}': '成员 {member} 停滞在条目 {entry}',
+  'Its clients’ writes fail. Its disk may hang: read its log and that of the kernel, and then restart it.':
+    '其客户端的写入会失败。磁盘可能已挂起：请查看它的日志和内核日志，然后重启它。',
+  'Member {member} is connected, but doesn’t say how it is': '成员 {member} 已连接，但未报告其状态',
+  'It may be frozen or overloaded. Check its machine and its log.': '它可能已冻结或过载。请检查其机器和日志。',
 };

@@ -4,84 +4,23 @@ import { linkTo } from '../route.js';
 import { formatMicros, formatNumber, formatSize, t } from '../text.js';
 import { html } from '../view.js';
 
-const freeSpace = status => `etcdctl compact ${status.revision} --physical`;
+const keysLink = () => [t('Show the keys'), linkTo('keys')];
+const topLink = sort => () => [t('Show who causes it'), linkTo('top', { sort })];
+const proxyLink = details => [t('Show the proxy'), linkTo('haproxy', details)];
 
-/** For each code of the server: what is wrong, the next step, and a command or a link for it. */
-const PROBLEMS = {
-  'no-leader': () => ({
-    title: t('The cluster has no leader'),
-    step: t('Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operate/operations.md.'),
-  }),
-  'member-unreachable': details => ({
-    title: t('Member {member} is unreachable', details),
-    step: t('Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operate/operations.md.', details),
-  }),
-  'member-not-started': details => ({
-    title: t('Member {member} was added, but has never started', details),
-    step: t('Start it at {urls}, or remove it:', details),
-    command: `etcdctl member remove ${details.id}`,
-  }),
-  'member-lags': details => ({
-    title: t('Member {member} is {entries} entries behind', details),
-    step: t('This is normal after a start. If it stays so, check its disk and its network.'),
-  }),
-  'alarm-nospace': (_, status) => ({
-    title: t('The store is full, and writes are rejected'),
-    step: t('Delete the keys that you don’t need. Then drop the history, which also ends the time slider’s past:'),
-    command: `${freeSpace(status)} && etcdctl alarm disarm`,
-    link: [t('Show the keys'), linkTo('keys')],
-  }),
-  'alarm-corrupt': () => ({
-    title: t('The members have different data, and requests are rejected'),
-    step: t('Find the member whose hash differs, replace it, and then disarm the alarm:'),
-    command: 'etcdctl endpoint hashkv --cluster',
-  }),
-  'quota-nearly-full': (details, status) => ({
-    title: t('The store of {member} has reached {percent}% of its quota', details),
-    step: t('Delete the keys that you don’t need. Then drop the history, which also ends the time slider’s past:'),
-    command: freeSpace(status),
-    link: [t('Show the keys'), linkTo('keys')],
-  }),
-  'disk-nearly-full': details => ({
-    title: t('The disk of {member} has only {megabytes} MiB left', details),
-    step: t('Free some space. A member stops when its disk is full.'),
-  }),
-  'certificate-expires': details => ({
-    title: t('A certificate of {member} expires in {days} days ({use})', details),
-    step: t('Replace its file. The member loads it without a restart.'),
-  }),
-  'certificate-expired': details => ({
-    title: t('A certificate of {member} has expired ({use})', details),
-    step: t('Replace its file. The member loads it without a restart.'),
-  }),
-  'peer-port-open': details => ({
-    title: t('The peer port of {member} needs no certificate', details),
-    step: t('Whatever reaches it can bypass all users. Use https peer URLs and --peer-trusted-ca-file.'),
-  }),
-  'service-unavailable': details => ({
-    title: t('No instance of {service} takes calls', details),
-    step: t('All its instances fail their health checks, or are out of service.'),
-    link: [t('Show the instances'), linkTo('services', details)],
-  }),
-  'service-vanished': details => ({
-    title: t('{service} has lost its last instance', details),
-    step: t('Nobody can call it. If that is intended, this notice ends after 15 minutes.'),
-    link: [t('Show the departures'), linkTo('services', details)],
-  }),
-  'proxy-stopped': details => ({
-    title: t('Proxy {proxy} has stopped reporting', details),
-    step: t('Start its haproxy-template again. Its HAProxy may still run, with an old configuration.'),
-  }),
-  'proxy-pinned': details => ({
-    title: t('Proxy {proxy} is rolled back', details),
-    step: t('It ignores the registry until you resume it.'),
-    link: [t('Show the proxy'), linkTo('haproxy', details)],
-  }),
-  'proxy-failing': details => ({
-    title: t('Proxy {proxy} can’t apply the newest changes', details),
-    step: t('It continues with its last working configuration.'),
-    link: [t('Show the proxy'), linkTo('haproxy', details)],
-  }),
+/** The pages that say more about a problem, by its code. The server has the texts. */
+const LINKS = {
+  'alarm-nospace': keysLink,
+  'quota-nearly-full': topLink('historyBytes'),
+  'memory-nearly-full': topLink('keys'),
+  'store-filling': topLink('bytesWritten'),
+  'calls-refused': topLink('refused'),
+  'leases-leak': topLink('unusedLeases'),
+  'hot-key': topLink('watches'),
+  'service-unavailable': details => [t('Show the instances'), linkTo('services', details)],
+  'service-vanished': details => [t('Show the departures'), linkTo('services', details)],
+  'proxy-pinned': proxyLink,
+  'proxy-failing': proxyLink,
 };
 
 const EVENTS = {
@@ -91,18 +30,19 @@ const EVENTS = {
   'member-reachable': event => t('{member} became reachable', event),
 };
 
-function Problem({ problem, status }) {
-  const { title, step, command, link } = PROBLEMS[problem.code](problem.details, status);
+function Problem({ problem }) {
+  const { code, title, step, command, details } = problem;
+  const link = LINKS[code]?.(details);
   return html`<li class="notice ${problem.isCritical ? 'bad' : 'warning'}">
-    <h2>${title}</h2>
-    <p>${step} ${link && html`<a href=${link[1]}>${link[0]}</a>`}</p>
+    <h2>${t(title, details)}</h2>
+    <p>${t(step, details)} ${link && html`<a href=${link[1]}>${link[0]}</a>`}</p>
     ${command && html`<code class="command">${command}</code>`}
   </li>`;
 }
 
-function Verdict({ data, status }) {
+function Verdict({ data }) {
   if (data.problems.length) {
-    return html`<ul class="problems">${data.problems.map(problem => html`<${Problem} problem=${problem} status=${status} />`)}</ul>`;
+    return html`<ul class="problems">${data.problems.map(problem => html`<${Problem} problem=${problem} />`)}</ul>`;
   }
   return data.members && html`<div class="notice good">
     <h2>${data.past ? t('No problem is known at this moment') : t('The cluster is healthy')}</h2>
@@ -187,7 +127,7 @@ function Certificates({ members }) {
 }
 
 export function OverviewPage({ data, status, isConnected }) {
-  return html`${isConnected && html`<${Verdict} data=${data} status=${status} />`}
+  return html`${isConnected && html`<${Verdict} data=${data} />`}
     <${Figures} data=${data} />
     ${data.members
       ? html`<${Members} members=${data.members} isPast=${Boolean(data.past)} />

@@ -1,0 +1,309 @@
+package dev.pharos.kvstore.quota;
+
+import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.apply.ReplicatedState;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.model.PrefixMap;
+import dev.pharos.kvstore.model.RangeQuery;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.mvcc.read.RangeScan;
+import dev.pharos.kvstore.proposal.RequestIdGenerator;
+import dev.pharos.kvstore.quota.QuotaAccount.Demand;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.Quota;
+import dev.pharos.wire.internal.budget.Quota.Limit;
+import dev.pharos.wire.internal.budget.Quota.Subject;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Enforces the quotas that are stored below {@link Quota#KEYS}, before requests are proposed. Thread-safe.
+ *
+ * <p>The limits hold for the cluster, without messages between members: each one reads bytes, keys and leases from its
+ * store, and charges the rates also for the writes of other members, when it applies them. So requests that reach
+ * several members at the same moment can together exceed a limit.
+ */
+public final class TenantQuotas implements ChangeBatchListener {
+    private static final System.Logger LOG = System.getLogger(TenantQuotas.class.getName());
+    private static final KeyRange QUOTA_KEYS = KeyRange.prefix(Quota.KEYS);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Counting the leases of prefixes rests this many times as long as it has worked. */
+    private static final int REST_FACTOR = 100;
+
+    private final Supplier<ReplicatedState> state;
+    private final LongSupplier nanoClock;
+    private volatile Accounts accounts = new Accounts(Map.of(), new PrefixMap<>());
+
+    /** Guarded by {@code this}, like the accounts' content. */
+    private long nextLogNanos;
+
+    /** Owned by the thread that calls {@link #recount}. */
+    private long nextCountNanos;
+
+    private volatile boolean isCountDue;
+
+    /** Never changed after it is published. */
+    private record Accounts(Map<Subject, QuotaAccount> all, PrefixMap<QuotaAccount> ofPrefixes) {}
+
+    /** A quota, and how much of its bytes, keys and leases is used. */
+    public record Standing(Quota quota, Map<Limit, Long> used) {}
+
+    /** Reads the quotas. Register this object for the store's changes before more entries are applied. */
+    public TenantQuotas(Supplier<ReplicatedState> state, LongSupplier nanoClock) {
+        this.state = state;
+        this.nanoClock = nanoClock;
+        this.nextLogNanos = nanoClock.getAsLong();
+        this.nextCountNanos = nextLogNanos;
+        reload();
+    }
+
+    @Override
+    public void published(ChangeBatch batch) {
+        for (Event event : batch.events()) {
+            if (event.key().startsWith(Quota.KEYS)) {
+                reload();
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void restored(long revision) {
+        reload();
+    }
+
+    private synchronized void reload() {
+        Accounts loaded = new Accounts(new LinkedHashMap<>(), new PrefixMap<>());
+        RangeScan scan =
+                state.get().store().view().scan(RangeQuery.of(QUOTA_KEYS).withLimit(Quota.MAX_COUNT));
+        while (!scan.isEnded()) {
+            for (Bytes encoded : scan.next(Quota.MAX_COUNT, 1 << 20)) {
+                EncodedKeyValue pair = EncodedKeyValue.decode(encoded);
+                Quota.decode(pair.key(), pair.value()).ifPresent(quota -> add(quota, loaded));
+            }
+        }
+        accounts = loaded;
+        isCountDue = true;
+    }
+
+    private void add(Quota quota, Accounts loaded) {
+        QuotaAccount before = accounts.all().get(quota.subject());
+        QuotaAccount account = before != null ? before : new QuotaAccount(quota);
+        account.update(quota, nanoClock.getAsLong());
+        loaded.all().put(quota.subject(), account);
+        if (account.isOfPrefix()) {
+            loaded.ofPrefixes().put(quota.subject().name(), account);
+        }
+    }
+
+    /**
+     * Proposes a command, unless it exceeds a quota.
+     *
+     * @throws RuntimeException with the status for the client, if it is refused
+     */
+    public <T> CompletionStage<T> admit(
+            Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> proposal) {
+        boolean isUser = tenant.kind() == Tenant.Kind.USER;
+        if ((accounts.all().isEmpty() && !isUser) || tenant.equals(Tenant.SERVER)) {
+            return proposal.get();
+        }
+        ReplicatedState now = state.get();
+        RequestedChanges changes = RequestedChanges.of(command);
+        if (changesQuotas(changes, now.store().view())) {
+            if (isUser && !now.auth().state().permissionsOf(tenant.name()).isRoot()) {
+                throw new RequestRejectedException(
+                        EtcdError.PERMISSION_DENIED, "only the role root may change the keys below " + Quota.KEYS);
+            }
+            // No quota may keep an operator from lifting it.
+            return proposal.get();
+        }
+        Map<QuotaAccount, Demand> demands = demands(tenant, changes, now.store().view());
+        if (demands.isEmpty()) {
+            return proposal.get();
+        }
+        if (isCleanup(command, changes, now) && chargeCleanup(demands)) {
+            return proposal.get();
+        }
+        reserve(demands, now);
+        try {
+            return proposal.get().whenComplete((response, failure) -> release(demands));
+        } catch (RuntimeException refused) {
+            release(demands);
+            throw refused;
+        }
+    }
+
+    private static boolean changesQuotas(RequestedChanges changes, ReadView view) {
+        for (PutRequest put : changes.puts()) {
+            if (Bytes.fromByteString(put.getKey()).startsWith(Quota.KEYS)) {
+                return true;
+            }
+        }
+        for (KeyRange deletion : changes.deletions()) {
+            if (deletion.intersects(QUOTA_KEYS) && view.count(QUOTA_KEYS) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A lock that can't be released would stop other tenants, so this is allowed beyond the limits. */
+    private static boolean isCleanup(
+            InternalRaftRequestOrBuilder command, RequestedChanges changes, ReplicatedState now) {
+        return command.hasLeaseRevoke()
+                ? now.leases().exists(command.getLeaseRevoke().getID())
+                : changes.puts().isEmpty()
+                        && changes.deletions().stream()
+                                .anyMatch(range -> now.store().view().count(range) > 0);
+    }
+
+    private Map<QuotaAccount, Demand> demands(Tenant tenant, RequestedChanges changes, ReadView view) {
+        Accounts current = accounts;
+        if (current.all().isEmpty()) {
+            return Map.of();
+        }
+        Map<QuotaAccount, List<PutRequest>> puts = new HashMap<>();
+        for (PutRequest put : changes.puts()) {
+            current.ofPrefixes()
+                    .forEachPrefixOf(
+                            Bytes.fromByteString(put.getKey()),
+                            account -> puts.computeIfAbsent(account, first -> new ArrayList<>())
+                                    .add(put));
+        }
+        Map<QuotaAccount, Demand> demands = new HashMap<>();
+        puts.forEach((account, own) -> demands.put(account, account.demandOf(own, false, view)));
+        QuotaAccount ofTenant = current.all().get(Subject.of(tenant));
+        if (ofTenant != null) {
+            demands.put(ofTenant, ofTenant.demandOf(changes.puts(), changes.grantsLease(), view));
+        }
+        return demands;
+    }
+
+    private synchronized void reserve(Map<QuotaAccount, Demand> demands, ReplicatedState now) {
+        long nowNanos = nanoClock.getAsLong();
+        demands.forEach((account, demand) -> account.findExcess(demand, now, nowNanos)
+                .ifPresent(limit -> {
+                    if (nowNanos - nextLogNanos >= 0) {
+                        nextLogNanos = nowNanos + LOG_INTERVAL_NANOS;
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "refusing writes: " + account.quota().describeExcess(limit));
+                    }
+                    throw account.quota().exceeded(limit);
+                }));
+        demands.forEach((account, demand) -> {
+            account.charge(demand, nowNanos);
+            account.addPending(demand, 1);
+        });
+    }
+
+    private synchronized boolean chargeCleanup(Map<QuotaAccount, Demand> demands) {
+        if (!demands.keySet().stream().allMatch(account -> account.tryTakeCleanup(nanoClock.getAsLong()))) {
+            return false;
+        }
+        charge(demands);
+        return true;
+    }
+
+    private synchronized void release(Map<QuotaAccount, Demand> demands) {
+        demands.forEach((account, demand) -> account.addPending(demand, -1));
+    }
+
+    /** Takes note of an applied command. Called on the apply thread. */
+    public void onApplied(InternalRaftRequest command, AppliedResult result) {
+        // Members of etcd propose what a user has no permission for.
+        if (accounts.all().isEmpty() || result.isRejected()) {
+            return;
+        }
+        if (command.hasLeaseRevoke()) {
+            onRevoked(command.getLeaseRevoke().getID());
+        }
+        boolean isWrite = command.hasPut()
+                || command.hasTxn()
+                || command.hasDeleteRange()
+                || command.hasLeaseGrant()
+                || command.hasLeaseRevoke();
+        long self = state.get().headerFactory().memberId();
+        if (isWrite && !RequestIdGenerator.isOf(self, command.getHeader().getID())) {
+            Tenant user = new Tenant(Tenant.Kind.USER, command.getHeader().getUsername());
+            charge(demands(
+                    user, RequestedChanges.of(command), state.get().store().view()));
+        }
+    }
+
+    private synchronized void onRevoked(long lease) {
+        accounts.all().values().forEach(account -> account.onRevoked(lease));
+    }
+
+    private synchronized void charge(Map<QuotaAccount, Demand> demands) {
+        demands.forEach((account, demand) -> account.charge(demand, nanoClock.getAsLong()));
+    }
+
+    /** Counts the leases of the prefixes that limit them. Call it about once a second, from one thread. */
+    public void recount() {
+        long startNanos = nanoClock.getAsLong();
+        if (startNanos - nextCountNanos < 0 && !isCountDue) {
+            return;
+        }
+        isCountDue = false;
+        for (QuotaAccount account : accounts.all().values()) {
+            if (account.countsAttachedLeases()) {
+                Set<Long> found = account.findLeases(state.get());
+                synchronized (this) {
+                    account.replaceLeases(found);
+                }
+            }
+        }
+        nextCountNanos = startNanos + REST_FACTOR * (nanoClock.getAsLong() - startNanos);
+    }
+
+    /** Returns the quotas that limit the watches of a tenant, or those that start at a key. */
+    public List<Quota> ofWatch(Tenant tenant, Bytes key) {
+        Accounts current = accounts;
+        if (current.all().isEmpty()) {
+            return List.of();
+        }
+        List<Quota> quotas = new ArrayList<>();
+        Optional.ofNullable(current.all().get(Subject.of(tenant))).ifPresent(account -> quotas.add(account.quota()));
+        current.ofPrefixes().forEachPrefixOf(key, account -> quotas.add(account.quota()));
+        quotas.removeIf(quota -> !quota.limits().containsKey(Limit.WATCHES));
+        return quotas;
+    }
+
+    /** Returns all quotas, in the order of their keys. */
+    public List<Standing> list() {
+        // The client that has changed one has its answer before the listeners run.
+        reload();
+        return accounts.all().values().stream().map(this::standingOf).toList();
+    }
+
+    private synchronized Standing standingOf(QuotaAccount account) {
+        Map<Limit, Long> used = new HashMap<>();
+        for (Limit limit : List.of(Limit.BYTES, Limit.KEYS, Limit.LEASES)) {
+            if (account.quota().limits().containsKey(limit)) {
+                used.put(limit, account.used(limit, state.get()));
+            }
+        }
+        return new Standing(account.quota(), used);
+    }
+}

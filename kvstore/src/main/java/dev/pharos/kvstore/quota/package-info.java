@@ -1,0 +1,8 @@
+/**
+ * The quotas of users, addresses and prefixes. They are checked before a request is proposed, so they never make
+ * members differ. Start at {@link dev.pharos.kvstore.quota.TenantQuotas}.
+ */
+@NullMarked
+package dev.pharos.kvstore.quota;
+
+import org.jspecify.annotations.NullMarked;

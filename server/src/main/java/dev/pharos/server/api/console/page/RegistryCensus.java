@@ -1,0 +1,112 @@
+package dev.pharos.server.api.console.page;
+
+import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Counts the instances of a registry by service and status, for the metrics. It reads only the services whose keys
+ * have changed since the last count. Not thread-safe.
+ */
+public final class RegistryCensus {
+    /** These bound the metrics page, whatever services write. */
+    public static final int MAX_NAME_CHARS = 128;
+
+    private static final int MAX_SERVICES = 2000;
+    private static final int MAX_VISITS = 10 * MAX_SERVICES;
+
+    /** What isn't read by then keeps its numbers until the next count. */
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(3);
+
+    private static final Viewer SERVER = new Viewer("", Optional.empty(), 0);
+
+    private final DiscoveryKeys layout;
+    private final Map<String, Service> services = new HashMap<>();
+
+    /**
+     * The instances of a service.
+     *
+     * @param version of its keys
+     * @param seenNanos when it last had an instance
+     */
+    public record Service(Map<String, Integer> byStatus, int available, Version version, long seenNanos) {}
+
+    /** A deletion lowers the number of keys, and any other change raises the revision. */
+    public record Version(long keys, long revision) {}
+
+    public RegistryCensus(DiscoveryKeys layout) {
+        this.layout = layout;
+    }
+
+    public String folder() {
+        return layout.folder();
+    }
+
+    /** Returns the services by name, also those that have lately lost their last instance. */
+    public Map<String, Service> count(ReadView view, long nowNanos) {
+        KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
+        Set<String> names = new HashSet<>(services.keySet());
+        KeyRange rest = KeyRange.prefix(Bytes.fromUtf8(layout.rootPrefix()));
+        for (int visits = 0; visits < MAX_VISITS && names.size() < MAX_SERVICES; visits++) {
+            IndexCursor next = view.cursor(rest);
+            if (!next.nextLive()) {
+                break;
+            }
+            Optional<String> name = layout.parse(next.key()).map(DiscoveryKeys.ParsedKey::service);
+            name.filter(service -> service.length() <= MAX_NAME_CHARS).ifPresent(names::add);
+            Bytes end = name.map(service -> rangeOf(service).rangeEnd())
+                    .filter(afterService -> afterService.compareTo(next.key()) > 0)
+                    .orElse(next.key().successor());
+            rest = KeyRange.from(end, rest.rangeEnd());
+        }
+        names.forEach(name -> update(name, view, keys, nowNanos));
+        services.values()
+                .removeIf(service -> nowNanos - service.seenNanos() > OverviewPage.VANISHED_SERVICE_WARNING.toNanos());
+        return Map.copyOf(services);
+    }
+
+    private KeyRange rangeOf(String service) {
+        return KeyRange.prefix(Bytes.fromUtf8(layout.servicePrefix(service)));
+    }
+
+    private void update(String name, ReadView view, KeyReader keys, long nowNanos) {
+        long newest = 0;
+        for (IndexCursor entry = view.cursor(rangeOf(name)); entry.nextLive(); ) {
+            newest = Math.max(newest, entry.modifiedRevision());
+        }
+        Version version = new Version(view.count(rangeOf(name)), newest);
+        Service before = services.get(name);
+        Service now = before != null && before.version().equals(version) ? before : read(name, keys, version);
+        now = keys.isOutOfTime() ? before : now;
+        if (now != null && (before != null || !now.byStatus().isEmpty())) {
+            long seenNanos = before != null && now.byStatus().isEmpty() ? before.seenNanos() : nowNanos;
+            services.put(name, new Service(now.byStatus(), now.available(), now.version(), seenNanos));
+        }
+    }
+
+    private Service read(String name, KeyReader keys, Version version) {
+        Map<String, Integer> byStatus = new HashMap<>();
+        int[] available = {0};
+        new RegistryReader(keys, layout.folder()).forEachInstance(name, instance -> {
+            byStatus.merge(instance.status(), 1, Integer::sum);
+            available[0] += instance.takesCalls() ? 1 : 0;
+            return true;
+        });
+        return new Service(byStatus, available[0], version, 0);
+    }
+
+    /** Returns the links from other sites. */
+    public static List<SiteLink> links(ReadView view) {
+        return SitesPage.readLinks(new KeyReader(view, view.revision(), SERVER, TIME_LIMIT));
+    }
+}

@@ -1,0 +1,158 @@
+package dev.pharos.server.api.console.page;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.quota.TenantQuotas.Standing;
+import dev.pharos.server.api.console.cluster.ClusterSnapshot;
+import dev.pharos.server.api.console.usage.ClusterUsage;
+import dev.pharos.server.observation.usage.TrafficMeter.Window;
+import dev.pharos.server.observation.usage.Usage;
+import dev.pharos.server.observation.usage.UsageTable;
+import dev.pharos.server.observation.usage.UsageTable.Dimension;
+import dev.pharos.server.observation.usage.UsageTable.Measure;
+import dev.pharos.wire.internal.budget.Quota;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** Who uses the cluster, and the quotas that limit it. These pages name all users, so they are for the role root. */
+final class TopPage {
+    private static final int MAX_ROWS = 100;
+    private static final int MAX_LEASES = 200;
+
+    private TopPage() {}
+
+    static JsonObjectBuilder render(PageRequest request) throws InterruptedException {
+        if (!request.viewer().isRoot()) {
+            return needsRoot();
+        }
+        Window window =
+                choose(request, "window", Window.values(), Window::label).orElse(Window.MINUTE);
+        Optional<Measure> sort = choose(request, "sort", Measure.values(), Measure::label);
+        ClusterSnapshot cluster = request.sources().cluster().current();
+        ClusterUsage.Sum sum = request.sources().usage().withStore(sumOfMembers(request, window));
+        return renderQuotas(request)
+                .with("window", window.label())
+                .with(
+                        "missingMembers",
+                        sum.missing().stream()
+                                .map(member -> cluster.nameOf(member.id()))
+                                .toList())
+                .with("isCounting", sum.isCounting())
+                .with("users", describe(sum.table().rows(Dimension.USER), sort))
+                .with("addresses", describe(sum.table().rows(Dimension.ADDRESS), sort))
+                .with("prefixes", describe(prefixes(sum.table(), List.of(Dimension.FOLDER, Dimension.PART)), sort));
+    }
+
+    static JsonObjectBuilder needsRoot() {
+        return new JsonObjectBuilder().with("needsRoot", true);
+    }
+
+    static ClusterUsage.Sum sumOfMembers(PageRequest request, Window window) {
+        ClusterSnapshot cluster = request.sources().cluster().current();
+        return request.sources()
+                .usage()
+                .sumOfMembers(window, member -> !cluster.unreachable().contains(member.id()));
+    }
+
+    private static <T> Optional<T> choose(PageRequest request, String name, T[] values, Function<T, String> label) {
+        String text = request.text(name);
+        Optional<T> chosen = Arrays.stream(values)
+                .filter(value -> label.apply(value).equals(text))
+                .findAny();
+        if (chosen.isEmpty() && !text.isEmpty()) {
+            String all = Arrays.stream(values).map(label).collect(Collectors.joining(", "));
+            throw new PageException(400, name + " must be one of " + all + ", not \"" + text + "\"");
+        }
+        return chosen;
+    }
+
+    /** Returns the rows of prefixes by their names as text. */
+    static Map<String, Usage> prefixes(UsageTable table, List<Dimension> dimensions) {
+        Map<String, Usage> rows = new HashMap<>();
+        dimensions.forEach(dimension -> table.rows(dimension)
+                .forEach((name, row) -> rows.put(KeyText.encode(Bytes.copyOf(name.getBytes(ISO_8859_1))), row)));
+        return rows;
+    }
+
+    /** @param sort empty for the shares of all measures together */
+    static List<JsonObjectBuilder> describe(Map<String, Usage> rows, Optional<Measure> sort) {
+        ToDoubleFunction<Usage> share = Usage.weightAmong(rows.values());
+        ToDoubleFunction<Usage> weight = sort.isEmpty()
+                ? share
+                : row -> (double) row.get(sort.get()) + share.applyAsDouble(row) / Measure.values().length;
+        // Of equal rows, the one with the shorter name comes first: a folder before its only part.
+        return UsageTable.sorted(new TreeMap<>(rows), weight).stream()
+                .filter(row -> Arrays.stream(row.getValue().toArray()).anyMatch(sum -> sum > 0))
+                .limit(MAX_ROWS)
+                .map(row -> {
+                    JsonObjectBuilder json = new JsonObjectBuilder().with("name", row.getKey());
+                    for (Measure measure : Measure.values()) {
+                        json.with(measure.label(), Math.max(0, row.getValue().get(measure)));
+                    }
+                    return json;
+                })
+                .toList();
+    }
+
+    static JsonObjectBuilder renderQuotas(PageRequest request) {
+        if (!request.viewer().isRoot()) {
+            return needsRoot();
+        }
+        AuthState auth = request.sources().member().auth();
+        Tenant owner = request.text("user").isEmpty()
+                ? new Tenant(Tenant.Kind.ADDRESS, request.text("address"))
+                : new Tenant(Tenant.Kind.USER, request.text("user"));
+        return new JsonObjectBuilder()
+                .with(
+                        "unusedLeases",
+                        request.sources().member().applied().leases().withoutKeysOf(owner, MAX_LEASES).stream()
+                                .map(Long::toHexString)
+                                .toList())
+                .with(
+                        "quotas",
+                        request.sources().usage().quotas().stream()
+                                .map(standing -> describe(standing, auth))
+                                .toList());
+    }
+
+    private static JsonObjectBuilder describe(Standing standing, AuthState auth) {
+        Quota quota = standing.quota();
+        return new JsonObjectBuilder()
+                .with("kind", quota.subject().kind().label())
+                .with("name", KeyText.encode(quota.subject().name()))
+                .with("limits", quota.toJson())
+                .with("used", new Quota(quota.subject(), standing.used()).toJson())
+                .with("warning", findWarning(quota, auth));
+    }
+
+    private static Optional<String> findWarning(Quota quota, AuthState auth) {
+        String name = quota.subject().name().toUtf8();
+        boolean limitsStore =
+                quota.limits().containsKey(Quota.Limit.BYTES) || quota.limits().containsKey(Quota.Limit.KEYS);
+        return Optional.ofNullable(
+                switch (quota.subject().kind()) {
+                    case PREFIX -> name.endsWith("*") ? "the * is part of the prefix, not a wildcard" : null;
+                    case ADDRESS -> auth.isEnabled() ? "no effect: with authentication, limit the user" : null;
+                    case USER -> {
+                        if (!auth.isEnabled() || auth.findUser(name).isEmpty()) {
+                            yield auth.isEnabled() ? "no effect: no such user" : "no effect: authentication is off";
+                        }
+                        yield limitsStore && auth.permissionsOf(name).allows(Access.WRITE, KeyRange.all())
+                                ? "this user may write all keys, so all count"
+                                : null;
+                    }
+                });
+    }
+}

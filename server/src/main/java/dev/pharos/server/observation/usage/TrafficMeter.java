@@ -1,0 +1,131 @@
+package dev.pharos.server.observation.usage;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The traffic of this member in the last minute and the last hour. Each of them consists of twelve periods and the
+ * current one, so it is up to a twelfth longer than its name says. Thread-safe.
+ */
+public final class TrafficMeter {
+    private static final int PERIODS = 12;
+    private static final int MAX_NAMES = 512;
+    private static final int NAMES_OF_PAST_PERIODS = 64;
+
+    /** A time that ends now. */
+    public enum Window {
+        MINUTE(Duration.ofMinutes(1)),
+        HOUR(Duration.ofHours(1));
+
+        private final long periodNanos;
+
+        Window(Duration length) {
+            this.periodNanos = length.toNanos() / PERIODS;
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Threads that count have different ones, so that they don't wait for each other. */
+    private final Stripe[] stripes = Stream.generate(Stripe::new)
+            .limit(Math.min(16, 2 * Runtime.getRuntime().availableProcessors()))
+            .toArray(Stripe[]::new);
+
+    /** Guarded by {@code this}, like the next field. */
+    private final Periods minute;
+
+    private final Periods hour;
+
+    private final Runnable onRefusal;
+
+    /** @param onRefusal counts a refused call for the metrics */
+    public TrafficMeter(long nowNanos, Runnable onRefusal) {
+        this.onRefusal = onRefusal;
+        this.minute = new Periods(Window.MINUTE, nowNanos);
+        this.hour = new Periods(Window.HOUR, nowNanos);
+    }
+
+    /** Lets the caller add to the current period. It must be quick, and must not keep the table. */
+    public void count(Consumer<UsageTable> counting) {
+        stripes[(int) (Thread.currentThread().getId() % stripes.length)].count(counting);
+    }
+
+    public void onRefusal() {
+        onRefusal.run();
+    }
+
+    /** Ends the periods that are over. Call it about once a second. */
+    public synchronized void advance(long nowNanos) {
+        if (minute.isOver(nowNanos)) {
+            collect();
+            minute.advance(nowNanos);
+            hour.advance(nowNanos);
+        }
+    }
+
+    private void collect() {
+        for (Stripe stripe : stripes) {
+            UsageTable counted = stripe.take();
+            minute.current.addAll(counted);
+            hour.current.addAll(counted);
+        }
+    }
+
+    /** Returns a new table with the traffic of a window. */
+    public synchronized UsageTable sum(Window window) {
+        collect();
+        Periods periods = window == Window.MINUTE ? minute : hour;
+        UsageTable sum = new UsageTable(4 * MAX_NAMES);
+        sum.addAll(periods.current);
+        periods.past.forEach(sum::addAll);
+        return sum;
+    }
+
+    /** What some threads have counted since the last collection. */
+    private static final class Stripe {
+        private UsageTable table = new UsageTable(MAX_NAMES);
+
+        synchronized void count(Consumer<UsageTable> counting) {
+            counting.accept(table);
+        }
+
+        synchronized UsageTable take() {
+            UsageTable taken = table;
+            table = new UsageTable(MAX_NAMES);
+            return taken;
+        }
+    }
+
+    /** The periods of one window. */
+    private static final class Periods {
+        final Window window;
+        final Deque<UsageTable> past = new ArrayDeque<>();
+        UsageTable current = new UsageTable(MAX_NAMES);
+        long startNanos;
+
+        Periods(Window window, long nowNanos) {
+            this.window = window;
+            this.startNanos = nowNanos;
+        }
+
+        boolean isOver(long nowNanos) {
+            return nowNanos - startNanos >= window.periodNanos;
+        }
+
+        void advance(long nowNanos) {
+            for (; isOver(nowNanos); startNanos += window.periodNanos) {
+                past.add(current.heaviest(NAMES_OF_PAST_PERIODS));
+                current = new UsageTable(MAX_NAMES);
+                if (past.size() > PERIODS) {
+                    past.remove();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.pharos.server.process.telemetry;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.pharos.kvstore.lease.LeaseStore;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.api.console.cluster.DeletionLog;
+import dev.pharos.server.api.console.page.RegistryCensus;
+import dev.pharos.server.observation.metrics.RegistryMetrics;
+import dev.pharos.server.observation.metrics.ServerMetrics;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.value.Bytes;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Counts services, links and locks when the metrics are scraped, and expiries when they are applied. Thread-safe. */
+public final class RegistryMetricsRecorder implements ChangeBatchListener {
+    /** Scrapes need no login. After a count, those of this many times its duration get the same numbers. */
+    private static final int REST_FACTOR = 10;
+
+    private final ServerMetrics all;
+    private final RegistryMetrics metrics;
+    private final DeletionLog deletions;
+    private final List<DiscoveryKeys> layouts;
+
+    private final ReentrantLock counting = new ReentrantLock();
+
+    /** Guarded by the lock, like the next field. */
+    private final List<RegistryCensus> censuses;
+
+    private long nextCountNanos = System.nanoTime();
+
+    /** The expiries in the log that a start replays were counted before. */
+    private volatile boolean isStarted;
+
+    public RegistryMetricsRecorder(ServerMetrics metrics, DeletionLog deletions, List<DiscoveryKeys> layouts) {
+        this.all = metrics;
+        this.metrics = metrics.registry();
+        this.deletions = deletions;
+        this.layouts = layouts;
+        this.censuses = layouts.stream().map(RegistryCensus::new).toList();
+    }
+
+    public void start(MemberContext member) {
+        isStarted = true;
+        all.beforeScrape(() -> {
+            // A scrape that waited would keep a thread from long reads.
+            if (counting.tryLock()) {
+                try {
+                    count(member);
+                } finally {
+                    counting.unlock();
+                }
+            }
+        });
+    }
+
+    @Override
+    public void published(ChangeBatch batch) {
+        for (Event event : batch.events()) {
+            if (event.kind() == Event.Kind.DELETE && isStarted && deletions.isExpiry(event.revision())) {
+                layouts.forEach(layout -> layout.parse(event.key())
+                        .filter(key -> key.keyType() == DiscoveryKeys.KeyType.INSTANCE
+                                && key.service().length() <= RegistryCensus.MAX_NAME_CHARS)
+                        .ifPresent(key -> metrics.expiries
+                                .with(layout.folder(), key.service())
+                                .increment()));
+            }
+        }
+    }
+
+    private void count(MemberContext member) {
+        long startNanos = System.nanoTime();
+        if (startNanos - nextCountNanos < 0) {
+            return;
+        }
+        ReadView view = member.store().view();
+        metrics.instances.replaceAll(instances -> metrics.available.replaceAll(available -> {
+            for (RegistryCensus census : censuses) {
+                census.count(view, startNanos).forEach((name, service) -> {
+                    available.with(census.folder(), name).add(service.available());
+                    service.byStatus()
+                            .forEach((status, count) -> instances
+                                    .with(census.folder(), name, status)
+                                    .add(count));
+                    // Prometheus sees no increase in a counter that appears with the value 1.
+                    metrics.expiries.with(census.folder(), name);
+                });
+            }
+        }));
+        metrics.links.replaceAll(links -> RegistryCensus.links(view)
+                .forEach(link ->
+                        links.with(link.site(), link.prefix()).set(link.state() == SiteLink.State.CURRENT ? 1 : 0)));
+        countLocks(member.applied().leases());
+        nextCountNanos = startNanos + REST_FACTOR * (System.nanoTime() - startNanos);
+    }
+
+    /** A contender's key is the name of its lock, a slash and its lease. Idle workers of queues wait in {@code /w/}. */
+    private void countLocks(LeaseStore leases) {
+        Multiset<String> contenders = HashMultiset.create();
+        for (long lease : leases.unsortedIds()) {
+            for (Bytes key : leases.unsortedKeysOf(lease)) {
+                String text = key.toUtf8();
+                int slash = text.lastIndexOf('/');
+                if (slash > 0
+                        && text.startsWith(Long.toString(lease, 16), slash + 1)
+                        && !text.startsWith("/w/", slash - 2)) {
+                    contenders.add(text.substring(0, slash));
+                }
+            }
+        }
+        metrics.locks.set(contenders.elementSet().size());
+        metrics.waiters.set(contenders.size() - (long) contenders.elementSet().size());
+        metrics.longestQueue.set(contenders.entrySet().stream()
+                .mapToInt(lock -> lock.getCount() - 1)
+                .max()
+                .orElse(0));
+    }
+}
