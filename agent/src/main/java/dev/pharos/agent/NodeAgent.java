@@ -16,6 +16,7 @@ import dev.pharos.agent.registration.ServiceDefinition;
 import dev.pharos.agent.registration.ServiceDefinition.Commands;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.discovery.DiscoveryClient;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -111,11 +113,7 @@ final class NodeAgent {
         saved.scan();
 
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
-        parts.listen(
-                "HTTP",
-                "--http-addr",
-                options.httpAddress,
-                address -> new AgentApi(address, new AgentApi.Sources(files, saved, index, metrics, proxy)));
+        openHttp(new AgentApi.Sources(files, saved, index, metrics, proxy));
         Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
@@ -123,6 +121,29 @@ final class NodeAgent {
                 urls,
                 options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which doesn't exist yet,"),
                 host);
+    }
+
+    private void openHttp(AgentApi.Sources sources) throws IOException {
+        sources.addMetrics();
+        parts.listen("HTTP", "--http-addr", options.httpAddress, address -> new AgentApi(address, sources));
+        sources.proxy().ifPresent(proxy -> proxy.serveAlso(metrics::text));
+        if (sources.proxy().isEmpty()) {
+            String url = EndpointFlags.given(options.endpoint.metricsUrl).orElse("off");
+            if (url.startsWith("https://")) {
+                throw new IllegalArgumentException("--metrics-addr with https:// needs the etcd endpoint");
+            }
+            parts.listen(
+                    "/metrics",
+                    "--metrics-addr",
+                    url.replaceFirst("^http://", ""),
+                    address -> new HttpService(
+                            address,
+                            connection -> {},
+                            request -> CompletableFuture.completedFuture(
+                                    request.path().equals("/metrics")
+                                            ? HttpService.Reply.metrics(metrics.text())
+                                            : HttpService.Reply.text(404, "the only page here is /metrics"))));
+        }
     }
 
     private Path savedDir() {

@@ -104,6 +104,13 @@ public final class SiteIndexes implements AutoCloseable {
 
     /** Declares the metrics of all links of this site, and of where calls go. */
     public void addMetrics(ProgramMetrics metrics) {
+        metrics.add(
+                "preserved_instances",
+                "Instances in DNS that the registry has lost with many others.",
+                () -> (double) local.services().values().stream()
+                        .flatMap(service -> service.own().stream())
+                        .filter(ServiceIndex.Instance::isPreserved)
+                        .count());
         metrics.addSamples(
                 "link_state",
                 "1 for the state of a link: waiting, current, stale or dropped.",

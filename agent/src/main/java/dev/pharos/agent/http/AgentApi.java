@@ -56,7 +56,45 @@ public final class AgentApi implements AutoCloseable {
             ServiceDefinitionFolder saved,
             ServiceIndex index,
             ProgramMetrics metrics,
-            Optional<EtcdProxy> proxy) {}
+            Optional<EtcdProxy> proxy) {
+        /** Declares the metrics of the agent's state. Call it once. */
+        public void addMetrics() {
+            metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
+                    .add(
+                            "refusals",
+                            "Registrations and reads that the cluster refuses.",
+                            () -> refusals().size())
+                    .add(
+                            "definitions_with_problems",
+                            "Service definitions that are invalid, or can't be registered.",
+                            this::troubledDefinitions);
+        }
+
+        /** Returns what the cluster refuses this agent: to read the registry, to register, or to follow a prefix. */
+        private List<String> refusals() {
+            List<String> refusals = new ArrayList<>();
+            index.followed().refusal().ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
+            statuses()
+                    .filter(status -> status.state().equals("refused"))
+                    .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
+            proxy.ifPresent(proxy -> refusals.addAll(proxy.refusals()));
+            return refusals;
+        }
+
+        private Stream<ServiceDefinitionFolder.Status> statuses() {
+            return Stream.concat(files.statuses().stream(), saved.statuses().stream());
+        }
+
+        private double registryAgeSeconds() {
+            Duration age = index.age();
+            return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
+        }
+
+        private double troubledDefinitions() {
+            return (double)
+                    statuses().filter(status -> !status.problem().isEmpty()).count();
+        }
+    }
 
     /**
      * Starts to listen.
@@ -68,16 +106,6 @@ public final class AgentApi implements AutoCloseable {
             throw new IOException("the API has no users, so it only listens on loopback addresses such as 127.0.0.1");
         }
         this.sources = sources;
-        sources.metrics()
-                .add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
-                .add(
-                        "refusals",
-                        "Registrations and reads that the cluster refuses.",
-                        () -> refusals().size())
-                .add(
-                        "definitions_with_problems",
-                        "Service definitions that are invalid, or can't be registered.",
-                        this::troubledDefinitions);
         this.server = new HttpService(
                 address, connection -> {}, request -> CompletableFuture.supplyAsync(() -> reply(request), threads));
     }
@@ -145,7 +173,7 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private Reply health() {
-        List<String> refusals = refusals();
+        List<String> refusals = sources.refusals();
         if (!refusals.isEmpty()) {
             String others = refusals.size() > 1 ? " (and " + (refusals.size() - 1) + " more)" : "";
             return Reply.text(503, refusals.get(0) + others);
@@ -157,33 +185,6 @@ public final class AgentApi implements AutoCloseable {
         return age.compareTo(DnsResponder.STALE_AFTER) > 0
                 ? Reply.text(503, "the registry last answered " + age.toSeconds() + " s ago")
                 : Reply.text(200, "ok");
-    }
-
-    /** Returns what the cluster refuses this agent: to read the registry, to register, or to follow a prefix. */
-    private List<String> refusals() {
-        List<String> refusals = new ArrayList<>();
-        sources.index()
-                .followed()
-                .refusal()
-                .ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
-        statuses()
-                .filter(status -> status.state().equals("refused"))
-                .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
-        sources.proxy().ifPresent(proxy -> refusals.addAll(proxy.refusals()));
-        return refusals;
-    }
-
-    private Stream<ServiceDefinitionFolder.Status> statuses() {
-        return Stream.concat(sources.files().statuses().stream(), sources.saved().statuses().stream());
-    }
-
-    private double registryAgeSeconds() {
-        Duration age = sources.index().age();
-        return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
-    }
-
-    private double troubledDefinitions() {
-        return (double) statuses().filter(status -> !status.problem().isEmpty()).count();
     }
 
     private Reply metrics() {

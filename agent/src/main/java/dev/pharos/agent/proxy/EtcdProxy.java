@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,7 @@ public final class EtcdProxy implements AutoCloseable {
     private final @Nullable ProxyMembers members;
     private final Map<LocalCall, EtcdMethod> openCalls = new HashMap<>();
     private final ProgramMetrics metrics = new ProgramMetrics("pharos_agent_proxy_");
+    private volatile Supplier<String> agentMetrics = () -> "";
     private long startedCalls;
 
     /** Starts to load the views. The client must stay open until this is closed. */
@@ -185,7 +187,8 @@ public final class EtcdProxy implements AutoCloseable {
     private CompletableFuture<Reply> page(Request request) {
         return switch (request.path()) {
             case "/health", "/proxy/health" -> health();
-            case "/metrics", "/proxy/metrics" -> metrics().thenApply(Reply::metrics);
+            case "/metrics", "/proxy/metrics" ->
+                metrics().thenApplyAsync(own -> Reply.metrics(agentMetrics.get() + own));
             default ->
                 CompletableFuture.completedFuture(Reply.text(
                         404,
@@ -209,6 +212,11 @@ public final class EtcdProxy implements AutoCloseable {
                     reply.complete(Reply.json(result.isUnavailable() ? 503 : 200, json.toString()));
                 }));
         return reply;
+    }
+
+    /** Adds the metrics of the rest of the agent to the page, because its own API only listens on loopback. */
+    public void serveAlso(Supplier<String> others) {
+        agentMetrics = others;
     }
 
     /** Returns the metrics as Prometheus' text. They are read on the event loop that owns them. */

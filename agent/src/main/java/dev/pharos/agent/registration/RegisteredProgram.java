@@ -60,7 +60,8 @@ final class RegisteredProgram {
             publish(current, InstanceStatus.UP, "");
             return;
         }
-        HealthMonitor started = HealthMonitor.start(FlapDampingOptions.defaults(), next.checks());
+        HealthMonitor started =
+                HealthMonitor.start(next.request().service(), FlapDampingOptions.defaults(), next.checks());
         monitor = Optional.of(started);
         started.publishTo((status, reason) -> publish(current, status, reason));
         long patience = next.checks().stream()

@@ -79,8 +79,13 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     public static HealthMonitor start(FlapDampingOptions options, Collection<HealthCheck> checks) {
+        return start("this program", options, checks);
+    }
+
+    /** Starts the checks of a subject, such as a service, which the log then names. */
+    public static HealthMonitor start(String subject, FlapDampingOptions options, Collection<HealthCheck> checks) {
         HealthMonitor monitor = new HealthMonitor(options, checks);
-        monitor.addListener(monitor::logChange);
+        monitor.addListener(current -> monitor.logChange(subject, current));
         monitor.runners.forEach(HealthCheckRunner::start);
         return monitor;
     }
@@ -123,11 +128,11 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /** Logs a change of the overall health, with its reason. A listener, so called by one thread at a time. */
-    private void logChange(HealthState current) {
+    private void logChange(String subject, HealthState current) {
         Health health = current.health();
         if (health != loggedHealth) {
             Level level = health.isWorseThan(loggedHealth) ? Level.WARNING : Level.INFO;
-            LOG.log(level, "health is now {0}", current.toProbeResult());
+            LOG.log(level, "{0}: health is now {1}", subject, current.toProbeResult());
             loggedHealth = health;
         }
     }

@@ -123,7 +123,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         this.sessionSubscription = session.addListener(new LeaseListener());
         this.monitor = isChecked
                 ? Optional.of(HealthMonitor.start(
-                        FlapDampingOptions.defaults(), request.options().checks()))
+                        instance.service(),
+                        FlapDampingOptions.defaults(),
+                        request.options().checks()))
                 : Optional.empty();
         monitor.ifPresent(healthMonitor -> healthMonitor.publishTo(this));
     }

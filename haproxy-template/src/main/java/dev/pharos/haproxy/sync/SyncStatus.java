@@ -20,11 +20,16 @@ public final class SyncStatus {
     private final ProgramMetrics metrics = new ProgramMetrics("haproxy_template_");
     private final Function<String, Counter> counters =
             metrics.counters("events_total", "Rounds, by what happened in them.", "event");
+    private volatile int preserved;
     private Optional<LastChange> last = Optional.empty();
     private Optional<Problem> trouble = Optional.empty();
     private Set<String> heldSettings = Set.of();
     private SortedMap<String, String> conflicts = new TreeMap<>();
     private Optional<Long> pinned = Optional.empty();
+
+    public SyncStatus() {
+        metrics.add("preserved_instances", "Instances in use that the registry has lost.", () -> preserved);
+    }
 
     /** The counted events. */
     public enum Event {
@@ -73,6 +78,10 @@ public final class SyncStatus {
     /** Returns the metrics of the program, which have the counters of the events. */
     public ProgramMetrics metrics() {
         return metrics;
+    }
+
+    void preserved(int instances) {
+        preserved = instances;
     }
 
     void count(Event event) {

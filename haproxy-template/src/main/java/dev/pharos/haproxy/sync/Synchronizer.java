@@ -128,6 +128,9 @@ public final class Synchronizer {
             return RoundResult.WAITING;
         }
         RegistrySnapshot snapshot = source.snapshot();
+        status.preserved(snapshot.services().values().stream()
+                .mapToInt(service -> service.preserved().size())
+                .sum());
         RenderResult renderResult = finder.render(snapshot);
         if (renderResult.isComplete() && hasUnavailablePorts(renderResult)) {
             renderResult = finder.render(snapshot);
