@@ -426,6 +426,10 @@
                       <file>${project.build.directory}/linux/systemd/pharos-agent.service</file>
                     </entry>
                     <entry>
+                      <name>/usr/lib/systemd/system/haproxy-template.service</name>
+                      <file>${project.build.directory}/linux/systemd/haproxy-template.service</file>
+                    </entry>
+                    <entry>
                       <name>/usr/bin/pharos</name>
                       <linkTo>/opt/pharos/bin/pharos</linkTo>
                     </entry>

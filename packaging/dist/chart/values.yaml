@@ -77,6 +77,18 @@ networkPolicy:
   # Who else may reach the ports for clients and metrics, as entries of a NetworkPolicy's "from".
   clientsFrom: []
 
+# For the Prometheus operator. If Prometheus runs in another namespace, add that to networkPolicy.clientsFrom.
+monitoring:
+  enabled: false
+  # The labels by which your Prometheus selects monitors and rules, such as {release: prometheus}.
+  labels: {}
+  # The rules cover all clusters that Prometheus scrapes, so one release with them is enough.
+  rules: true
+  # Where the alerts' links to their runbooks lead: a copy of the folder docs.
+  docsUrl: file:///opt/pharos/docs
+  # A ConfigMap that Grafana's sidecar picks up.
+  dashboards: true
+
 snapshots:
   enabled: false
   schedule: "0 * * * *"

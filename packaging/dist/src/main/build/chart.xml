@@ -9,6 +9,15 @@
     <fileSet>
       <directory>${project.basedir}/chart</directory>
       <outputDirectory />
+      <!-- A symbolic link, which Helm follows in the source tree. -->
+      <excludes>
+        <exclude>monitoring</exclude>
+        <exclude>monitoring/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
     </fileSet>
   </fileSets>
 </assembly>

@@ -6,6 +6,9 @@ import dev.pharos.cli.arguments.FlagHelp;
 import dev.pharos.cli.cluster.ClusterCommand;
 import dev.pharos.cli.completion.CompletionNode;
 import dev.pharos.cli.completion.CompletionNode.Choice;
+import dev.pharos.cli.operate.DoctorCommand;
+import dev.pharos.cli.operate.QuotaCommands;
+import dev.pharos.cli.operate.TopCommand;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.services.AdjustInstanceCommand;
@@ -25,7 +28,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A subcommand of {@code pharos} that has commands of its own.
+ * A subcommand of {@code pharos} that has commands of its own, or is a single one without a name.
  *
  * @param flags those that all its commands have
  */
@@ -38,8 +41,24 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
             case "services" -> Optional.of(services());
             case "sites" -> Optional.of(sites());
             case "cluster" -> Optional.of(cluster());
+            case "doctor" -> Optional.of(single(name, ServicesContext.FLAGS, new DoctorCommand()));
+            case "top" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new TopCommand()));
+            case "quota" -> Optional.of(quota());
             default -> Optional.empty();
         };
+    }
+
+    private static CommandGroup single(String name, List<Flag> flags, Command command) {
+        return new CommandGroup(name, command.syntax().summary(), flags, List.of(command));
+    }
+
+    private static CommandGroup quota() {
+        return new CommandGroup(
+                "quota",
+                "Limits users and prefixes, so that one can't stop the others. It needs the role root.\n"
+                        + "Quotas take effect at once on all members. See docs/operate/quotas.md.",
+                ServicesContext.CONNECTION_FLAGS,
+                QuotaCommands.all());
     }
 
     static CommandGroup services() {
@@ -61,7 +80,7 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
                         new GrantServiceCommand()));
     }
 
-    static CommandGroup sites() {
+    private static CommandGroup sites() {
         return new CommandGroup(
                 "sites",
                 "Shows the links from other sites, and drains this one. Each command acts on the site of --endpoints.\n"
@@ -70,7 +89,7 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
                 SitesCommand.all());
     }
 
-    static CommandGroup cluster() {
+    private static CommandGroup cluster() {
         return new CommandGroup("cluster", ClusterCommand.SUMMARY, ClusterCommand.FLAGS, ClusterCommand.all());
     }
 
@@ -126,9 +145,16 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
 
                 Flags:
                 %s
-                Run 'pharos help %2$s' for the flags of all commands.
+                %s
                 """.formatted(
-                syntax.summary(), name, (syntax.path() + " [flags] " + syntax.arguments()).strip(), FlagHelp.of(own));
+                        syntax.summary(),
+                        name,
+                        (syntax.path() + " [flags] " + syntax.arguments()).strip(),
+                        FlagHelp.of(own),
+                        syntax.path().isEmpty()
+                                ? "Flags for the connection and the output:\n"
+                                        + FlagHelp.of(flags).stripTrailing()
+                                : "Run 'pharos help " + name + "' for the flags of all commands.");
     }
 
     /** Returns the group and its commands, for a shell. */
@@ -139,11 +165,15 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
             CommandSyntax syntax = command.syntax();
             names.add(new Choice(syntax.path(), syntax.summary().split("\n", 2)[0]));
             nodes.add(new CompletionNode(
-                    List.of("pharos", name, syntax.path()),
+                    Stream.of("pharos", name, syntax.path())
+                            .filter(word -> !word.isEmpty())
+                            .toList(),
                     List.of(),
                     choices(Stream.concat(syntax.flags().stream(), flags.stream()))));
         }
-        nodes.add(0, new CompletionNode(List.of("pharos", name), names, choices(flags.stream())));
+        if (command("").isEmpty()) {
+            nodes.add(0, new CompletionNode(List.of("pharos", name), names, choices(flags.stream())));
+        }
         return nodes;
     }
 

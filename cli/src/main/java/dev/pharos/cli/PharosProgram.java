@@ -33,6 +33,9 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("cluster", "Runs a cluster on this machine"),
             new Choice("services", "Shows and manages services"),
             new Choice("sites", "Shows the links from other sites, and drains this one"),
+            new Choice("doctor", "Says what is wrong with a cluster, an agent or a data directory"),
+            new Choice("top", "Shows who uses the cluster most"),
+            new Choice("quota", "Limits users and prefixes"),
             new Choice("version", "Prints the version"),
             new Choice("completion", "Prints the completion for a shell"),
             new Choice("help", "Explains the commands"));
@@ -63,6 +66,10 @@ public final class PharosProgram extends CommandLineProgram {
     }
 
     private int execute(CommandGroup group, List<String> arguments) throws InterruptedException {
+        Optional<Command> single = group.command("");
+        if (single.isPresent()) {
+            return execute(group, single.get(), arguments);
+        }
         int index = group.commandIndex(arguments);
         if (index >= 0 && arguments.get(index).equals("help")) {
             arguments.set(index, "--help");
@@ -73,19 +80,22 @@ public final class PharosProgram extends CommandLineProgram {
         }
         String name = arguments.remove(index);
         Optional<Command> command = group.command(name);
-        if (command.isEmpty()) {
-            return unknownCommand(name, "pharos help " + group.name());
-        }
-        CommandSyntax syntax = command.get().syntax();
+        return command.isPresent()
+                ? execute(group, command.get(), arguments)
+                : unknownCommand(name, "pharos help " + group.name());
+    }
+
+    private int execute(CommandGroup group, Command command, List<String> arguments) throws InterruptedException {
+        CommandSyntax syntax = command.syntax();
         List<Flag> flags = new ArrayList<>(syntax.flags());
         flags.add(CommandGroup.HELP);
         flags.addAll(group.flags());
         try {
-            ParsedArguments parsed = ArgumentParser.parse(flags, arguments);
-            return parsed.isTrue("help") ? printPage(group.help(syntax)) : run(command.get(), parsed);
+            ParsedArguments parsed = ArgumentParser.parse(flags, command.normalize(arguments));
+            return parsed.isTrue("help") ? printPage(group.help(syntax)) : run(command, parsed);
         } catch (UsageException error) {
-            return printError(ExitException.badArguments(
-                    error.text() + "; run 'pharos help " + group.name() + " " + name + "' for usage"));
+            return printError(ExitException.badArguments(error.text() + "; run 'pharos help "
+                    + (group.name() + " " + syntax.path()).strip() + "' for usage"));
         }
     }
 
@@ -110,9 +120,8 @@ public final class PharosProgram extends CommandLineProgram {
                 new CompletionNode(List.of("pharos", "completion"), shells, List.of())));
         Stream.of("server", "agent", "demo", "version")
                 .forEach(name -> nodes.add(new CompletionNode(List.of("pharos", name), List.of(), List.of())));
-        nodes.addAll(CommandGroup.services().completion());
-        nodes.addAll(CommandGroup.sites().completion());
-        nodes.addAll(CommandGroup.cluster().completion());
+        COMMANDS.forEach(
+                command -> CommandGroup.named(command.text()).ifPresent(group -> nodes.addAll(group.completion())));
         List<Choice> help = List.of(new Choice("--help", CommandGroup.HELP.description()));
         return printPage(new ShellCompletion("pharos", nodes, help).script(arguments.get(0)));
     }

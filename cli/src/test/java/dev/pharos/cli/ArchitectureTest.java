@@ -38,7 +38,8 @@ final class ArchitectureTest {
             .allow("services", sharedAnd("services.registry", "services.output"))
             .allow("services.register", sharedAnd("services.output", "services"))
             .allow("cluster", sharedAnd("etcdutl.console", "etcdutl.datadir"))
-            .allow(PackageMap.ENTRANCE, sharedAnd("services", "services.register", "cluster"))
+            .allow("operate", sharedAnd("services"))
+            .allow(PackageMap.ENTRANCE, sharedAnd("operate", "services", "services.register", "cluster"))
             .allow("training", "runtime", "etcdctl", PackageMap.ENTRANCE);
 
     private static String[] sharedAnd(String... packages) {

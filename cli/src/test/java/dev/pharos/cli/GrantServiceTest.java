@@ -7,15 +7,10 @@ import com.google.gson.JsonParser;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
-import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
-import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -37,46 +32,28 @@ final class GrantServiceTest {
     @TempDir
     private static Path folder;
 
-    private static LocalCluster cluster;
+    private static OperatedCluster site;
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = LocalCluster.start(folder.resolve("data"));
-        try (Client client = Client.connect(cluster.endpoint())) {
-            AuthRpc auth = client.rpc().auth();
-            auth.addUser(
-                            AuthUserAddRequest.newBuilder()
-                                    .setName("root")
-                                    .setPassword("pw")
-                                    .build(),
-                            TIMEOUT)
-                    .get();
-            auth.grantRole(
-                            AuthUserGrantRoleRequest.newBuilder()
-                                    .setUser("root")
-                                    .setRole("root")
-                                    .build(),
-                            TIMEOUT)
-                    .get();
-            auth.enable(AuthEnableRequest.getDefaultInstance(), TIMEOUT).get();
-        }
+        site = new OperatedCluster(folder.resolve("data"), 1).withUsers();
     }
 
     @AfterAll
     static void stop() {
-        cluster.close();
+        site.close();
     }
 
     /** The token in the environment must not count. */
     private static ProgramResult grant(String words) throws InterruptedException {
         return ServicesCommandsTest.pharos(
-                Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(), "ETCDCTL_AUTH_JWT_TOKEN", "stale"),
-                ("services grant --user root:pw " + words).split(" "));
+                Map.of("ETCDCTL_ENDPOINTS", site.cluster.endpoint(), "ETCDCTL_AUTH_JWT_TOKEN", "stale"),
+                ("services grant --user root:root-secret " + words).split(" "));
     }
 
     private static Client connect(Credentials credentials) {
         return Client.builder()
-                .endpoints(List.of(cluster.endpoint()))
+                .endpoints(List.of(site.cluster.endpoint()))
                 .credentials(credentials)
                 .connectTimeout(TIMEOUT)
                 .build();

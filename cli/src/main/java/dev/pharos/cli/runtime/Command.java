@@ -1,10 +1,16 @@
 package dev.pharos.cli.runtime;
 
 import dev.pharos.cli.arguments.CommandSyntax;
+import java.util.List;
 
 /** A command of {@code etcdctl} or {@code pharos services}. An instance is used once. */
 public interface Command {
     CommandSyntax syntax();
+
+    /** Rewrites the spellings of arguments that the syntax can't express. */
+    default List<String> normalize(List<String> arguments) {
+        return arguments;
+    }
 
     /**
      * Runs the command.

@@ -32,15 +32,19 @@ import java.util.stream.Stream;
 
 /** What the commands share: the client, the registry and the output. To be closed by the command. */
 public final class ServicesContext implements AutoCloseable {
-    /** The flags of all commands. */
-    public static final List<Flag> FLAGS = Stream.concat(
-                    Stream.of(
-                            Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry"),
-                            CommonFlags.OUTPUT),
+    /** The flags of commands that need no registry. */
+    public static final List<Flag> CONNECTION_FLAGS = Stream.concat(
+                    Stream.of(CommonFlags.OUTPUT),
                     ConnectionFlags.ALL.stream()
                             .map(flag -> flag.label().isEmpty()
                                     ? Flag.bool(flag.name(), flag.description())
                                     : Flag.string(flag.name(), "", flag.description())))
+            .toList();
+
+    /** The flags of all other commands. */
+    public static final List<Flag> FLAGS = Stream.concat(
+                    Stream.of(Flag.string("folder", DiscoveryKeys.defaults().folder(), "key prefix of the registry")),
+                    CONNECTION_FLAGS.stream())
             .toList();
 
     static final Flag SITE = Flag.string("site", "", "read the copy of this other site");
@@ -70,6 +74,11 @@ public final class ServicesContext implements AutoCloseable {
      */
     public static ServicesContext open(RunningCommand command) {
         return new ServicesContext(command, keysOf(command));
+    }
+
+    /** Like {@link #open}, for a command with only the {@link #CONNECTION_FLAGS}. */
+    public static ServicesContext connect(RunningCommand command) {
+        return new ServicesContext(command, DiscoveryKeys.defaults());
     }
 
     private static DiscoveryKeys keysOf(RunningCommand command) {
@@ -154,7 +163,7 @@ public final class ServicesContext implements AutoCloseable {
                 client.kv().withTimeout(timeout()), client.leases().withTimeout(timeout()), keys);
     }
 
-    Duration timeout() {
+    public Duration timeout() {
         return timeout;
     }
 

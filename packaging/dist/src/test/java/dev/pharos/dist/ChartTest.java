@@ -79,6 +79,15 @@ class ChartTest {
     }
 
     @Test
+    void monitoring_brings_the_rules_and_the_dashboards() throws IOException, InterruptedException {
+        String values = "--set=monitoring.enabled=true,monitoring.docsUrl=https://wiki,monitoring.labels.team=a";
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS, values))
+                .contains("kind: PodMonitor", "team: a", "{{ $labels.instance }} has no leader", "pharos-cluster.json:")
+                .contains("https://wiki/operate/monitoring.md#pharosnoleader");
+        assertThat(Packages.run("helm", "template", "chart", PEER_TLS)).doesNotContain("monitoring.coreos.com");
+    }
+
+    @Test
     void no_job_passes_the_password_as_an_argument() throws IOException, InterruptedException {
         assertThat(Packages.run("helm", "template", "chart", SECURE)).doesNotContain("password=");
     }

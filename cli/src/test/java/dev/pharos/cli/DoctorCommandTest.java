@@ -1,0 +1,129 @@
+package dev.pharos.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.client.Client;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.port.FreePort;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+final class DoctorCommandTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    @Tag("long")
+    void it_follows_a_cluster_down_to_its_last_member() throws Exception {
+        try (OperatedCluster site = new OperatedCluster(folder, 3)) {
+            Await.until(() -> site.run("doctor").status() == 0);
+            assertThat(site.succeed("doctor")).endsWith("No problem found.\n").doesNotContain("Not checked");
+
+            site.member(3).stop();
+            Await.until(() -> site.problems().keySet().equals(Set.of("member-unreachable", "quorum-at-risk")));
+            assertThat(site.run("doctor").status()).isOne();
+
+            site.member(2).stop();
+            Await.until(() -> site.problems().containsKey("no-leader"));
+            assertThat(site.json("top --once").getAsJsonArray("missingMembers")).hasSize(2);
+
+            site.member(1).stop();
+            assertThat(site.run("doctor --command-timeout 1ms").out()).contains("No member answers", "refused");
+        }
+    }
+
+    @Test
+    void names_from_clients_are_harmless_and_the_bundle_has_no_secret() throws Exception {
+        try (OperatedCluster site = new OperatedCluster(folder.resolve("data"), 1, "--unsafe-no-fsync").withUsers()) {
+            Client client = site.connect("root", 1);
+            client.kv().put("sessions/secret-key", "secret-value");
+            client.kv().put("discovery/a';rm\u001b[2J/instances/1", "{\"host\":\"10.0.0.1\"}");
+            Path bundle = folder.resolve("bundle.zip");
+
+            ProgramResult result = site.run("doctor --bundle " + bundle);
+
+            assertThat(result.status()).isOne();
+            assertThat(result.out())
+                    .startsWith("CRITICAL  No instance of a';rm?[2J takes calls\n")
+                    .contains("$ pharos services list 'a'\\'';rm?[2J'\n", "runs with --unsafe-no-fsync");
+            assertThat(unzip(bundle))
+                    .contains("pharos_build_info", "raft-loop", "sessions/", "--unsafe-no-fsync")
+                    .doesNotContain("secret-");
+            assertThat(site.run("doctor --bundle=" + bundle).err()).contains("exists already");
+        }
+    }
+
+    private static String unzip(Path file) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(file))) {
+            while (zip.getNextEntry() != null) {
+                text.append(new String(zip.readAllBytes(), ISO_8859_1));
+            }
+        }
+        return text.toString();
+    }
+
+    @Test
+    void it_finds_one_wrong_byte_in_the_log_or_the_store_and_changes_nothing() throws Exception {
+        try (OperatedCluster site = new OperatedCluster(folder, 1)) {
+            Client client = site.connect("", 1);
+            for (int i = 0; i < 50; i++) {
+                client.kv().put("key" + i, "value".repeat(100));
+            }
+            Path dir = site.member(1).dataDir();
+            String doctor = "doctor --data-dir " + dir;
+            assertThat(site.run(doctor).err()).contains("use pharos doctor --endpoints");
+            site.member(1).stop();
+
+            Map<Path, String> before = describeFiles(dir);
+            assertThat(site.succeed(doctor)).contains("Checked: the log; the store");
+            assertThat(describeFiles(dir)).isEqualTo(before);
+
+            for (Map.Entry<String, Integer> place :
+                    Map.of(".wal", 5000, ".sst", 20).entrySet()) {
+                Path file = before.keySet().stream()
+                        .filter(path -> path.toString().endsWith(place.getKey()))
+                        .findFirst()
+                        .orElseThrow();
+                flip(file, place.getValue());
+                assertThat(site.run(doctor).out()).contains("CRITICAL", String.valueOf(file.getFileName()));
+                flip(file, place.getValue());
+            }
+            assertThat(site.run("doctor --data-dir " + folder.resolve("none")).err())
+                    .contains("no directory");
+            assertThat(site.run("doctor --agent :" + FreePort.next()).out()).contains("nothing listens there");
+        }
+    }
+
+    private static Map<Path, String> describeFiles(Path dir) throws IOException {
+        Map<Path, String> files = new TreeMap<>();
+        try (Stream<Path> paths = Files.walk(dir)) {
+            paths.forEach(path ->
+                    files.put(path, path.toFile().length() + " " + path.toFile().lastModified()));
+        }
+        return files;
+    }
+
+    private static void flip(Path file, int position) throws IOException {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(position);
+            int old = bytes.read();
+            bytes.seek(position);
+            bytes.write(old ^ 1);
+        }
+    }
+}

@@ -1,0 +1,268 @@
+# Alert rules for Prometheus. They take the members with the same label "job" for one cluster. The thresholds are those of
+# "pharos doctor", and each waits for longer than a restart takes. docs/operate/monitoring.md says how to install them.
+# Rules on etcd's metrics end with a line that keeps them from matching clusters of etcd.
+groups:
+  - name: pharos-members
+    rules:
+      - alert: PharosNoLeader
+        expr: |
+          etcd_server_has_leader == 0
+          and on (job) pharos_build_info
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no leader"
+          description: >-
+            Its clients can neither write nor renew leases. Start the members that are down. Run: pharos doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosnoleader
+      - alert: PharosMemberDown
+        expr: |
+          (count by (job, Remote) (etcd_network_known_peers == 1)
+           unless on (job, Remote) (etcd_network_active_peers == 1)
+           unless on (job, Remote) label_replace(etcd_server_id, "Remote", "$1", "server_id", "(.*)"))
+          and on (job) pharos_build_info
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No member reaches the member {{ $labels.Remote }}"
+          description: >-
+            The next failure may stop the cluster. Start or replace it. For its name and address, run: pharos doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemberdown
+      - alert: PharosTargetDown
+        expr: |
+          up == 0 and on (job, instance) (
+            last_over_time(pharos_build_info[7d])
+            or on (job, instance) last_over_time(pharos_agent_refusals[7d])
+            or on (job, instance) last_over_time(haproxy_template_well[7d]))
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus can't scrape {{ $labels.instance }}"
+          description: "A member, an agent or a haproxy-template is down or hangs. Start it, and read its log."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharostargetdown
+      - alert: PharosClusterGone
+        expr: count by (job) (last_over_time(pharos_build_info[1d])) unless count by (job) (pharos_build_info)
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "No member of {{ $labels.job }} has metrics"
+          description: "All members are down, or their pods are gone or pending. Start them, and run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosclustergone
+      - alert: PharosMemberStalled
+        expr: |
+          (etcd_server_proposals_applied_total
+             < on (job) group_left max by (job) (etcd_server_proposals_committed_total offset 1m)
+           or (rate(etcd_server_proposals_failed_total[1m]) > 0 and delta(etcd_server_proposals_applied_total[1m]) == 0
+             and etcd_server_has_leader == 1))
+          and on (job) pharos_build_info
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is stuck, or more than a minute behind"
+          description: "Its disk may hang, and its clients' writes fail. Run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemberstalled
+      - alert: PharosLeaderChanges
+        expr: |
+          increase(etcd_server_leader_changes_seen_total[15m]) > 6
+          and on (job) pharos_build_info
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has seen many elections"
+          description: "A disk, the network or the processors are too slow. Run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosleaderchanges
+      - alert: PharosDiskSlow
+        expr: |
+          rate(etcd_disk_wal_fsync_duration_seconds_sum[1m])
+            / rate(etcd_disk_wal_fsync_duration_seconds_count[1m]) > 0.05
+          and on (job) pharos_build_info
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for a write"
+          description: >-
+            Stop what else uses the disk. If this member leads, let another one lead. For the command, run: pharos
+            doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdiskslow
+      - alert: PharosNetworkSlow
+        expr: |
+          rate(etcd_network_peer_round_trip_time_seconds_sum[1m])
+            / rate(etcd_network_peer_round_trip_time_seconds_count[1m]) > 0.15
+          and on (job) pharos_build_info
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A round trip from {{ $labels.instance }} to the member {{ $labels.To }} takes {{ $value | humanizeDuration
+            }}
+          description: "Check the network, and the load of both machines. Run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosnetworkslow
+      - alert: PharosDataCorrupt
+        expr: |
+          max by (job) (etcd_debugging_server_alarms{alarm_type="CORRUPT"}) == 1
+          and on (job) pharos_build_info
+        labels: {severity: critical}
+        annotations:
+          summary: "The members have different data, and requests are rejected"
+          description: "Replace the member that differs, and disarm the alarm. To find it, run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdatacorrupt
+      - alert: PharosVersionsDiffer
+        expr: count by (job) (count by (job, version, commit) (pharos_build_info)) > 1
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The members run different versions"
+          description: "Finish the upgrade. For the versions, run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosversionsdiffer
+      - alert: PharosCertificateExpires
+        expr: pharos_tls_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            Replace the file of the {{ $labels.use }} certificate for {{ $labels.for }}. The member loads it without a
+            restart.
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscertificateexpires
+      - alert: PharosCertificateNotLoaded
+        expr: pharos_tls_reload_failed == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} can't use its new TLS files"
+          description: "It goes on with the old ones, but would not start again. Its log says what is wrong with them."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscertificatenotloaded
+      - alert: PharosBackupOld
+        expr: time() - max by (job) (max_over_time(pharos_backup_last_timestamp_seconds[1h])) > 3600
+        for: 25h
+        labels: {severity: warning}
+        annotations:
+          summary: "No member has sent a backup for more than a day"
+          description: "Mend the job that takes them, and run: etcdctl snapshot save backup.db"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosbackupold
+  - name: pharos-tenants
+    rules:
+      - alert: PharosStoreFull
+        expr: |
+          max by (job) (etcd_debugging_server_alarms{alarm_type="NOSPACE"}) == 1
+          and on (job) pharos_build_info
+        labels: {severity: critical}
+        annotations:
+          summary: "The store is full: nothing can register or take a lock"
+          description: >-
+            Stop the client that filled it, delete keys, and compact. For the client and the commands, run: pharos
+            doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorefull
+      - alert: PharosStoreNearlyFull
+        expr: |
+          max by (job) (etcd_mvcc_db_total_size_in_use_in_bytes / (etcd_server_quota_backend_bytes > 0)) > 0.8
+          and on (job) pharos_build_info
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The store has reached {{ $value | humanizePercentage }} of its quota"
+          description: >-
+            Limit the client that fills it, delete keys, and compact. For the client and the commands, run: pharos
+            doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorenearlyfull
+      - alert: PharosStoreFilling
+        expr: |
+          min by (job) (deriv(etcd_mvcc_db_total_size_in_use_in_bytes[1m]) * 3600
+            / (etcd_server_quota_backend_bytes > 0)) > 0.7
+          and on (job) pharos_build_info
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A client writes {{ $value | humanizePercentage }} of the quota in an hour"
+          description: >-
+            The store will be full before its history may be compacted. For the client and its quota, run: pharos doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorefilling
+      - alert: PharosMemoryNearlyFull
+        expr: max by (job) (pharos_key_memory_bytes / pharos_key_memory_limit_bytes) > 0.8
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Keys and leases take {{ $value | humanizePercentage }} of their memory"
+          description: >-
+            Delete keys and compact, or raise PHAROS_HEAP. For who has them, run: pharos top --once --sort keys
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemorynearlyfull
+      - alert: PharosCallsRefused
+        expr: sum by (job) (rate(pharos_refusals_total[1m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Calls are refused because of a quota, or for lack of space"
+          description: "Mend the client, or give it more. Run: pharos top --once --sort refused"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
+      - alert: PharosLeasesLeak
+        expr: |
+          min by (job) (pharos_leases_without_keys)
+            > 1000 + 2 * sum by (job) (pharos_connections{from="clients"})
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} leases have no keys"
+          description: >-
+            A client probably grants leases and never revokes them. For the client and its quota, run: pharos doctor
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosleasesleak
+      - alert: PharosHotKey
+        expr: |
+          rate(etcd_debugging_mvcc_events_total[1m]) >= 2000
+          and rate(etcd_debugging_mvcc_events_total[1m]) >= 100 * deriv(etcd_debugging_mvcc_current_revision[1m])
+          and on (job) pharos_build_info
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sends {{ $value | humanize }} events a second, for few writes"
+          description: "Many clients watch a key that changes often. For the key and its quota, run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoshotkey
+  - name: pharos-registry
+    rules:
+      - alert: PharosServiceUnavailable
+        expr: max by (job, folder, service) (pharos_registry_available_instances) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No instance of {{ $labels.service }} takes calls"
+          description: "They have all left, fail their checks, or are drained. Run: pharos services list SERVICE"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceunavailable
+      - alert: PharosInstancesExpire
+        expr: max by (job, folder, service) (increase(pharos_registry_expiries_total[10m])) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "Instances of {{ $labels.service }} keep expiring"
+          description: "They crash, pause, or can't reach the cluster. Read their logs, and run: pharos doctor"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosinstancesexpire
+      - alert: PharosLinkStale
+        expr: max by (job, site, prefix) (pharos_link_current) == 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "The copy of {{ $labels.prefix }} from the site {{ $labels.site }} isn't current"
+          description: "Calls may go to instances that are gone. For the reason, run: pharos sites list"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoslinkstale
+      - alert: PharosAgentUnhealthy
+        expr: pharos_agent_registry_age_seconds > 30 or max_over_time(pharos_agent_refusals[1m]) > 0
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster doesn't answer the agent {{ $labels.instance }}, or refuses it"
+          description: >-
+            Its DNS answers or its registrations are old. On its machine, run: pharos doctor --agent 127.0.0.1:23780
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosagentunhealthy
+      - alert: PharosAgentDefinitionProblem
+        expr: pharos_agent_definitions_with_problems > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The agent {{ $labels.instance }} can't register a service as it is defined"
+          description: "On its machine, run: pharos doctor --agent 127.0.0.1:23780"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosagentdefinitionproblem
+      - alert: PharosProxyBehind
+        expr: haproxy_template_well == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The HAProxy of {{ $labels.instance }} doesn't follow all of the registry"
+          description: "It goes on with its last working configuration. On its machine, run: haproxy-template status"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosproxybehind
