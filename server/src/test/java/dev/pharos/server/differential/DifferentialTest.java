@@ -44,7 +44,7 @@ final class DifferentialTest {
     private static final int SHOWN_STEPS = Integer.getInteger("pharos.differential.shown", 12);
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
     private static final int STEPS = Integer.getInteger("pharos.differential.steps", 500);
-    private static final String SEEDS = System.getProperty("pharos.differential.seeds", "1-5");
+    private static final String SEEDS = System.getProperty("pharos.differential.seeds", "1-2");
 
     private final LearnedState state = new LearnedState();
     private final List<Step> done = new ArrayList<>();

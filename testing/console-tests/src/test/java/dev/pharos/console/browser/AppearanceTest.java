@@ -30,6 +30,7 @@ class AppearanceTest {
             "leases", "locks/daily-report",
             "sites", "--import",
             "haproxy", "--publish",
+            "top", "config/",
             "access", "etcdctl auth enable"));
 
     private static LocalCluster cluster;
