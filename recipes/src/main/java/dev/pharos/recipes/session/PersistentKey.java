@@ -90,6 +90,9 @@ public final class PersistentKey implements AutoCloseable {
     private volatile Runnable refusalListener = () -> {};
     private boolean hasSnapshot;
 
+    /** The revision of the last change that the watch has reported. */
+    private long watchedRevision;
+
     private boolean needsDeletion;
 
     private boolean hasUnansweredWrite;
@@ -135,6 +138,7 @@ public final class PersistentKey implements AutoCloseable {
                 endSession();
             }
         });
+        watcher.whenCreated(() -> runSoon(this::verifyUnlessWatched));
     }
 
     /** Starts to keep the key, without waiting for the first write; see {@link #whenPresent}. */
@@ -339,6 +343,17 @@ public final class PersistentKey implements AutoCloseable {
         }
     }
 
+    /** A watch that begins after a restore is never resumed, and never reports the write that the restore has lost. */
+    private synchronized void verifyUnlessWatched() {
+        if (watchedRevision < tracker.writtenAt()) {
+            verify();
+        }
+    }
+
+    private void runSoon(Runnable step) {
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, callbacks).execute(step);
+    }
+
     /** The cluster may have been restored from a backup that has the lease, but not the last write. */
     private synchronized void verify() {
         long writtenAt = tracker.writtenAt();
@@ -353,8 +368,7 @@ public final class PersistentKey implements AutoCloseable {
                     onRestored();
                 }
             } else if (CompletionCause.of(failure) instanceof CallFailedException call && call.isTransient()) {
-                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, callbacks)
-                        .execute(this::verify);
+                runSoon(this::verify);
             }
         });
     }
@@ -375,6 +389,7 @@ public final class PersistentKey implements AutoCloseable {
             rewrite(PersistentKeyState.PENDING);
         }
         for (WatchEvent event : batch.events()) {
+            watchedRevision = event.keyValue().modRevision();
             boolean isOwn = event.isPut() && tracker.isOwnLease(event.keyValue().lease());
             if (isOwn && state == PersistentKeyState.CLOSED && hasUnansweredWrite) {
                 needsDeletion = true;

@@ -12,12 +12,16 @@ import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.value.Bytes;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -251,6 +255,45 @@ final class PersistentKeyTest {
             proxy.deliverRequests();
             client.kv().put("after", "it");
             Await.until(() -> stored().value().equals(Bytes.fromUtf8("3")));
+        }
+    }
+
+    @Test
+    void a_key_returns_after_a_restore_that_came_before_its_watch_began(@TempDir Path aside) throws Exception {
+        Thread test = Thread.currentThread();
+        AtomicBoolean holdsNextTask = new AtomicBoolean();
+        CompletableFuture<Runnable> startOfWatch = new CompletableFuture<>();
+        Executor callbacks = task -> {
+            if (Thread.currentThread() == test && holdsNextTask.getAndSet(false)) {
+                startOfWatch.complete(task);
+            } else {
+                new Thread(task).start();
+            }
+        };
+        try (Client slow = Client.builder()
+                        .endpoints(List.of(cluster.endpoint()))
+                        .callbackExecutor(callbacks)
+                        .build();
+                Session shared = Session.open(slow, Duration.ofMinutes(10))) {
+            Path data = folder.resolve("member");
+            cluster.member(0).stop();
+            try (Stream<Path> files = Files.walk(data)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, aside.resolve(folder.relativize(file)));
+                }
+            }
+            cluster.member(0).start();
+            holdsNextTask.set(true);
+            try (PersistentKey key = PersistentKey.start(shared, "a", "1")) {
+                key.whenPresent().join();
+                cluster.member(0).stop();
+                Files.move(data, aside.resolve("lost"));
+                Files.move(aside.resolve("member"), data);
+                cluster.member(0).start();
+                assertThat(client.kv().get("a")).isEmpty();
+                startOfWatch.join().run();
+                Await.until(() -> client.kv().get("a").isPresent());
+            }
         }
     }
 
