@@ -20,12 +20,12 @@ class WireArchitectureTest {
             .allow("proto.etcdserverpb", "proto.mvccpb", "proto.authpb", "proto.membershippb")
             .allow("proto.leasepb", "proto.etcdserverpb")
             .allow("proto.v3lockpb", "proto.etcdserverpb")
-            .allow("proto.pharospb", "proto.etcdserverpb")
+            .allow("proto.pharospb", "proto.etcdserverpb", "proto.authpb")
             .allow("proto.v3electionpb", "proto.etcdserverpb", "proto.mvccpb")
             .allow(PackageMap.ENTRANCE)
             .allow("value")
             .allow("error")
-            .allow("internal.*", "error", "value")
+            .allow("internal.*", "error", "value", "proto.mvccpb")
             .allow("registry", "value", "internal.*", PackageMap.ENTRANCE);
 
     @Test
