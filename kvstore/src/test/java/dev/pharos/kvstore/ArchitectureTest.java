@@ -22,7 +22,6 @@ final class ArchitectureTest {
             .allow("watch.match")
             .allow("v2store", "backend", "cluster", "mvcc")
             .allow("bbolt")
-            .allow("backup", "v2store", "model", "backend", "cluster", "mvcc.record", "bbolt")
             .allow("datadir", "v2store", "backend", "cluster", "mvcc", "bbolt")
             .allow("validation", "model")
             .allow("auth", "model", "lease", "validation")
@@ -38,6 +37,7 @@ final class ArchitectureTest {
                     "lease",
                     "mvcc",
                     "validation")
+            .allow("backup", "auth", "apply", "v2store", "model", "backend", "cluster", "mvcc.record", "bbolt")
             .allow(
                     "activestore",
                     "v2store",
@@ -52,6 +52,19 @@ final class ArchitectureTest {
                     "backup",
                     "datadir",
                     "apply")
+            .allow(
+                    "offline",
+                    "alarm",
+                    "model",
+                    "backend",
+                    "cluster",
+                    "lease",
+                    "mvcc",
+                    "bbolt",
+                    "backup",
+                    "datadir",
+                    "apply",
+                    "activestore")
             .allow("proposal", "auth", "model", "apply")
             .allow("quota", "model", "index", "mvcc", "mvcc.read", "lease", "auth", "apply", "proposal")
             .allow(

@@ -25,6 +25,7 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.Request;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -135,6 +136,17 @@ public final class KvStateMachine implements StateMachine<AppliedResult> {
         applied = new AppliedState(entry.id(), applied.membership());
         if (answerBytes > MAX_ANSWER_BYTES || state.store().stagedBytes() > MAX_STAGED_BYTES) {
             batchApplied(results);
+        }
+    }
+
+    /** Returns whether an entry is a request of the v2 API, or sets a member's attributes or the cluster's version. */
+    public static boolean isAboutClusterOrV2(Entry entry) {
+        try {
+            return V2RequestTranslator.isV2Request(entry.data().array())
+                    || EnumSet.of(CommandKind.CLUSTER_MEMBER_ATTR_SET, CommandKind.CLUSTER_VERSION_SET)
+                            .contains(CommandKind.of(parse(entry)));
+        } catch (IOException malformed) {
+            throw new IllegalArgumentException("entry " + entry.id() + " is not a command", malformed);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.bbolt;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Iterator;
 import java.util.Map;
@@ -8,7 +8,10 @@ import java.util.NoSuchElementException;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket with a few rows in memory. The keys must be ASCII, so that strings and bytes have the same order. */
+/**
+ * A bucket with a few rows in memory. The characters of a key are its bytes (Latin-1), so that both have the same
+ * order.
+ */
 public record InMemoryBucket(String name, Map<String, byte[]> content) implements BucketRows {
     public InMemoryBucket {
         content = new TreeMap<>(content);
@@ -35,7 +38,7 @@ public record InMemoryBucket(String name, Map<String, byte[]> content) implement
 
         @Override
         public byte[] key() {
-            return row().getKey().getBytes(UTF_8);
+            return row().getKey().getBytes(ISO_8859_1);
         }
 
         @Override

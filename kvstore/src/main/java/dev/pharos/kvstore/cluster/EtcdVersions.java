@@ -2,6 +2,7 @@ package dev.pharos.kvstore.cluster;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,6 +48,22 @@ public final class EtcdVersions {
         int major = Integer.compare(Integer.parseInt(one.group(1)), Integer.parseInt(two.group(1)));
         int minor = Integer.compare(Integer.parseInt(one.group(2)), Integer.parseInt(two.group(2)));
         return major < 0 || (major == 0 && minor < 0);
+    }
+
+    /** Returns whether a text is a cluster version above {@link #CLUSTER}. */
+    public static boolean isTooNew(String version) {
+        return isWellFormed(version) && isBelow(CLUSTER, version);
+    }
+
+    /** Returns why this server can't be a member of a cluster with this version, and what to do. */
+    public static Optional<String> findJoinObstacle(String clusterVersion) {
+        String speaks = "the cluster speaks version " + minor(clusterVersion);
+        if (isTooNew(clusterVersion)) {
+            return Optional.of(speaks + ", and Pharos " + minor(CLUSTER) + " at most; run `etcdctl downgrade enable "
+                    + minor(CLUSTER) + "`, and wait until /version of each etcd shows \"etcdcluster\":\"" + CLUSTER
+                    + "\"");
+        }
+        return isBelow(clusterVersion, LOWEST_CLUSTER) ? Optional.of(speaks + "; upgrade it first") : Optional.empty();
     }
 
     /** Returns the cluster version ({@code X.Y.0}) for a lowest member release, which may be a pre-release. */

@@ -1,9 +1,19 @@
 package dev.pharos.kvstore.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster membership as JSON of etcd's v2 store. etcd up to 3.6 expects it beside the database of a snapshot:
@@ -29,6 +39,37 @@ public final class V2MembershipJson {
         store.addProperty("CurrentIndex", INDEX);
         store.addProperty("CurrentVersion", VERSION);
         return store.toString();
+    }
+
+    /** Reads the members, and the removed ones, from a v2 store. */
+    public static ClusterState read(byte[] store) {
+        JsonObject root = JsonParser.parseString(new String(store, UTF_8))
+                .getAsJsonObject()
+                .getAsJsonObject("Root");
+        Map<String, JsonElement> cluster = children(children(root).get("0"));
+        Map<Long, ClusterMember> members = new HashMap<>();
+        children(cluster.get("members")).forEach((hexId, node) -> {
+            long id = Long.parseUnsignedLong(hexId, 16);
+            JsonObject member = new JsonObject();
+            member.addProperty("id", new BigInteger(hexId, 16));
+            for (JsonElement part : children(node).values()) {
+                JsonParser.parseString(part.getAsJsonObject().get("Value").getAsString())
+                        .getAsJsonObject()
+                        .asMap()
+                        .forEach(member::add);
+            }
+            members.put(id, MemberJson.read(member.toString()));
+        });
+        Set<Long> removed = children(cluster.get("removed_members")).keySet().stream()
+                .map(hexId -> Long.parseUnsignedLong(hexId, 16))
+                .collect(Collectors.toSet());
+        return new ClusterState(members, removed, "");
+    }
+
+    private static Map<String, JsonElement> children(@Nullable JsonElement node) {
+        return node instanceof JsonObject found && found.get("Children") instanceof JsonObject children
+                ? children.asMap()
+                : Map.of();
     }
 
     /** Returns the node {@code /0} of a v2 store. */

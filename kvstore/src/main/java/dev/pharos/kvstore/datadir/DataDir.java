@@ -1,19 +1,36 @@
 package dev.pharos.kvstore.datadir;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.datadir.DataDirContent.Broken;
 import dev.pharos.kvstore.datadir.DataDirContent.OfEtcd;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.raft.storage.disk.DiskLock;
+import dev.pharos.raft.storage.disk.FileSystemDisk;
+import dev.pharos.raft.storage.recovery.LogContent;
+import dev.pharos.raft.storage.recovery.SegmentFinder;
 import dev.pharos.raft.storage.recovery.WalRecovery;
 import dev.pharos.raft.storage.snapshot.SnapshotStore;
+import dev.pharos.raft.storage.wal.SegmentName;
+import dev.pharos.wire.internal.DurableFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** The data directory of a member and the paths in it. Creating the object doesn't access the disk. */
 public final class DataDir {
+    /** The format of the files that this build writes. Raise it with each change that older builds would misread. */
+    public static final int FORMAT = 1;
+
+    /** The file in a draft that names the directory of the former member. */
+    private static final String REPLACES = "replaces";
+
     private final Path root;
     private final Path log;
 
@@ -65,7 +82,7 @@ public final class DataDir {
     }
 
     /** Returns the path of the database file that another member sends with its snapshot. */
-    Path receivedDatabase(long index) {
+    public Path receivedDatabase(long index) {
         return snapshots().resolve(ReceivedSnapshotFiles.nameOf(index));
     }
 
@@ -74,7 +91,7 @@ public final class DataDir {
         DurableDirectories.remove(folder);
     }
 
-    Path member() {
+    public Path member() {
         return root.resolve("member");
     }
 
@@ -88,7 +105,7 @@ public final class DataDir {
     }
 
     /** Returns the path of etcd's database. */
-    Path database() {
+    public Path database() {
         return snapshots().resolve("db");
     }
 
@@ -122,8 +139,8 @@ public final class DataDir {
      *
      * @throws dev.pharos.raft.storage.disk.StorageException if it is damaged
      */
-    public WalRecovery.Extent verifyLog() {
-        return WalRecovery.verify(new ReadOnlyDisk(log), new SnapshotStore(new ReadOnlyDisk(snapshots())));
+    public LogContent readLog() {
+        return WalRecovery.read(new ReadOnlyDisk(log), new SnapshotStore(new ReadOnlyDisk(snapshots())));
     }
 
     /** Returns whether the database of another member's snapshot waits to be installed. */
@@ -155,6 +172,7 @@ public final class DataDir {
         try {
             DataDirContent content = inspect();
             requireUsable(content);
+            markFormat();
             if (content instanceof RestoredFromBackup restored) {
                 RestoredBackupImport.run(this, restored, options);
             }
@@ -166,13 +184,104 @@ public final class DataDir {
         }
     }
 
-    private static void requireUsable(DataDirContent content) {
-        if (content instanceof OfEtcd ofEtcd) {
-            throw new UnusableDataDirException(ofEtcd.advice());
+    private void requireUsable(DataDirContent content) {
+        if (content instanceof OfEtcd) {
+            throw new UnusableDataDirException(root + " belongs to an etcd member, and must be converted first");
         }
         if (content instanceof Broken broken) {
             throw new UnusableDataDirException(broken.reason());
         }
+    }
+
+    private void markFormat() {
+        try {
+            if (!Files.exists(formatFile()) || !Files.readString(formatFile()).equals(FORMAT + "\n")) {
+                DurableFiles.replace(
+                        formatFile(),
+                        out -> out.write((FORMAT + "\n").getBytes(UTF_8)),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
+        } catch (IOException failed) {
+            throw new UnusableDataDirException(formatFile() + " can't be written: " + failed.getMessage(), failed);
+        }
+    }
+
+    /** Returns where the files of a member are built that is to take the place of this one. */
+    public DataDir draft() {
+        return at(root.resolve("member.draft"), Optional.empty());
+    }
+
+    /**
+     * Puts the draft in the place of the member, whose files stay in another directory. Their move commits it: after an
+     * interruption, either nothing has changed, or {@link #completeReplacement} does the rest.
+     */
+    public void replaceMember(Path former) throws IOException {
+        DurableFiles.replace(draft().root.resolve(REPLACES), former.getFileName() + "\n");
+        DurableFiles.rename(member(), former);
+        completeReplacement();
+    }
+
+    /** Returns whether a replacement was committed, and then interrupted. */
+    public boolean isBeingReplaced() throws IOException {
+        Path note = draft().root.resolve(REPLACES);
+        return !Files.exists(member())
+                && Files.exists(note)
+                && Files.exists(draft().member())
+                && Files.exists(root.resolve(Files.readString(note).strip()));
+    }
+
+    /** Does nothing unless a replacement was interrupted. */
+    public void completeReplacement() throws IOException {
+        DataDir draft = draft();
+        Path note = draft.root.resolve(REPLACES);
+        if (!isBeingReplaced()) {
+            return;
+        }
+        // Not the lock of the draft, which the one who has built it may still hold.
+        DiskLock lock = FileSystemDisk.at(draft.root.resolve("completion")).lock();
+        try {
+            takeLogOf(draft, root.resolve(Files.readString(note).strip()));
+            DurableFiles.rename(draft.member(), member());
+        } finally {
+            lock.close();
+        }
+        DurableDirectories.remove(draft.root);
+    }
+
+    /**
+     * If the log is in a directory of its own, moves its segments to a former member's, and those of a draft into it.
+     * The directory itself stays, because it may be a mount point. Can be repeated after an interruption.
+     */
+    private void takeLogOf(DataDir draft, Path formerMember) throws IOException {
+        if (log.equals(defaultLog()) || !Files.exists(draft.log)) {
+            return;
+        }
+        if (!Files.exists(formerMember.resolve("wal.moved"))) {
+            DurableDirectories.copyFiles(log, formerMember.resolve("wal.tmp"));
+            DurableFiles.rename(formerMember.resolve("wal.tmp"), formerMember.resolve("wal.moved"));
+        }
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(log, "*.{wal,tmp}")) {
+            for (Path segment : segments) {
+                Files.delete(segment);
+            }
+        }
+        DurableDirectories.copyFiles(draft.log, log);
+        DurableFiles.rename(draft.log, draft.root.resolve("copied"));
+    }
+
+    Path formatFile() {
+        return member().resolve("format");
+    }
+
+    /** Returns the newest file of the log, which must exist. */
+    public Path lastSegment() {
+        List<SegmentName> segments = SegmentFinder.find(new ReadOnlyDisk(log));
+        return log.resolve(segments.get(segments.size() - 1).fileName());
+    }
+
+    /** The file with the milliseconds for which a restored member waits before it serves for the first time. */
+    public Path leaseWait() {
+        return member().resolve("lease-wait");
     }
 
     /** Returns whether a disk needs an operator: with less than a gigabyte free, or a quarter of a small one. */

@@ -27,12 +27,8 @@ public sealed interface DataDirContent {
         }
     }
 
-    /**
-     * A member of etcd.
-     *
-     * @param advice why it can't be used directly, and how to migrate its data
-     */
-    record OfEtcd(String advice) implements DataDirContent {}
+    /** A member of etcd, which must be converted first. */
+    record OfEtcd() implements DataDirContent {}
 
     /**
      * Inconsistent or damaged content.

@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.datadir;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pharos.kvstore.backend.Backend;
@@ -16,6 +17,7 @@ import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.raft.storage.recovery.SegmentFinder;
 import dev.pharos.raft.storage.snapshot.SnapshotStore;
 import dev.pharos.raft.storage.wal.SegmentName;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +50,10 @@ final class DataDirInspector {
                 if (Files.exists(directory) && !Files.isDirectory(directory)) {
                     return new Broken(directory + " is not a directory");
                 }
+            }
+            Optional<Broken> unknownFormat = findUnknownFormat();
+            if (unknownFormat.isPresent()) {
+                return unknownFormat.get();
             }
             List<SegmentName> segments = SegmentFinder.find(logDisk);
             if (segments.isEmpty()) {
@@ -136,14 +142,23 @@ final class DataDirInspector {
             return new Broken("the log in " + dir.log() + " has members, but no snapshot: a restore was interrupted,"
                     + " or etcd was started for the first time; restore the backup again into a new directory");
         }
-        return new OfEtcd(advice());
+        return new OfEtcd();
     }
 
-    private String advice() {
-        return dir.root()
-                + " belongs to an etcd member, and Pharos can't use its files directly. To migrate the data, run"
-                + " `etcdctl snapshot save FILE` against the running etcd; then, for each member, run `etcdutl snapshot"
-                + " restore FILE --data-dir NEW-DIR --name NAME --initial-cluster NAME=PEER-URL,..."
-                + " --initial-advertise-peer-urls PEER-URL` and start on NEW-DIR with the same name and peer URL.";
+    /** Looked at first: of a later format, nothing else can be relied on. A directory without the file has format 1. */
+    private Optional<Broken> findUnknownFormat() {
+        try {
+            String format = Files.exists(dir.formatFile())
+                    ? Files.readString(dir.formatFile(), ISO_8859_1).strip()
+                    : "1";
+            return format.matches("[1-9][0-9]{0,8}") && Integer.parseInt(format) <= DataDir.FORMAT
+                    ? Optional.empty()
+                    : Optional.of(new Broken(dir.root() + " has the data format " + format.replaceAll("\\W", "?")
+                            + ", and this build of Pharos reads formats up to " + DataDir.FORMAT
+                            + ". Nothing was changed. Start the newer build again; to go back for good, restore a"
+                            + " backup with this one"));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 }

@@ -3,13 +3,18 @@ package dev.pharos.kvstore.datadir;
 import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Moves and deletes directories crash-safely. */
+/** Creates, copies, moves and deletes directories crash-safely. */
 public final class DurableDirectories {
     private DurableDirectories() {}
 
@@ -32,6 +37,28 @@ public final class DurableDirectories {
             for (Path path : deepestFirst) {
                 Files.delete(path);
             }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** Creates a directory and its parents, with access for the owner only. */
+    public static void createPrivate(Path folder) throws IOException {
+        Files.createDirectories(
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /** Copies the files of a directory, without subdirectories, into another one. They are durable afterwards. */
+    public static void copyFiles(Path from, Path to) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(from, Files::isRegularFile)) {
+            createPrivate(to);
+            for (Path file : files) {
+                Path copy = Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.REPLACE_EXISTING);
+                try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.READ)) {
+                    channel.force(true);
+                }
+            }
+            DurableFiles.syncFolder(to);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

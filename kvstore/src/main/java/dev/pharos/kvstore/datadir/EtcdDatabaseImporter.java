@@ -11,8 +11,10 @@ import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.BucketCursor;
 import dev.pharos.kvstore.bbolt.StoredBucket;
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.MemberJson;
+import dev.pharos.kvstore.cluster.V2MembershipJson;
 import dev.pharos.kvstore.datadir.DataDirContent.RestoredFromBackup;
 import dev.pharos.kvstore.mvcc.StoreImport;
 import dev.pharos.kvstore.v2store.V2SnapshotReader;
@@ -28,13 +30,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Imports an etcd database file into a new store. */
-final class EtcdDatabaseImporter {
+public final class EtcdDatabaseImporter {
     private static final int BATCH_BYTES = 1 << 20;
     private static final int REVISION_BYTES = 17;
     private static final long NEVER = -1;
@@ -60,7 +62,7 @@ final class EtcdDatabaseImporter {
     private final Path folder;
     private final BackendOptions options;
 
-    EtcdDatabaseImporter(Path database, Path folder, BackendOptions options) {
+    public EtcdDatabaseImporter(Path database, Path folder, BackendOptions options) {
         this.database = database;
         this.folder = folder;
         this.options = options;
@@ -72,7 +74,7 @@ final class EtcdDatabaseImporter {
             copyV2Tree(db, backend);
             RowBatch batch = backend.newBatch();
             putCluster(db, batch);
-            putMembers(restored, batch);
+            putMembers(restored.members(), batch);
             putApplied(restored.at(), restored.membership(), batch);
             backend.write(batch);
         });
@@ -82,7 +84,7 @@ final class EtcdDatabaseImporter {
      * Imports the database of a snapshot; the snapshot defines the applied index. Everything is on disk when this
      * method returns.
      */
-    void run(Snapshot snapshot, Consumer<RowReader> check) {
+    public void run(Snapshot snapshot, Consumer<RowReader> check) {
         importWith((db, backend) -> {
             requireNotAhead(db, snapshot.at().index());
             CLUSTER_ROWS.forEach((bucket, family) -> copy(db, bucket, backend, family));
@@ -98,7 +100,31 @@ final class EtcdDatabaseImporter {
         });
     }
 
-    private static String clusterVersion(BoltDatabase db) {
+    /**
+     * Imports the database of a member of etcd up to 3.5, with the members and the v2 tree of its last Raft snapshot.
+     * The store counts as being at that snapshot, although its keys, leases and users may be ahead.
+     */
+    public void runWithMembersOf(Snapshot snapshot) {
+        importWith((db, backend) -> {
+            copy(db, "cluster", backend, ColumnFamily.CLUSTER);
+            RowBatch batch = backend.newBatch();
+            if (!snapshot.data().isEmpty()) {
+                V2SnapshotReader.read(snapshot.data().array(), backend);
+                ClusterState cluster = V2MembershipJson.read(snapshot.data().array());
+                putMembers(cluster.sorted(), batch);
+                cluster.removed()
+                        .forEach(id -> batch.put(
+                                ColumnFamily.MEMBERS_REMOVED,
+                                Long.toHexString(id).getBytes(UTF_8),
+                                "removed".getBytes(UTF_8)));
+            }
+            putApplied(snapshot.at(), snapshot.membership(), batch);
+            backend.write(batch);
+        });
+    }
+
+    /** Returns the version that the database's cluster speaks; empty if there is none yet. */
+    public static String clusterVersion(BoltDatabase db) {
         return db.get("cluster", CLUSTER_VERSION.getBytes(UTF_8))
                 .map(stored -> new String(stored, UTF_8))
                 .orElse("");
@@ -152,25 +178,13 @@ final class EtcdDatabaseImporter {
     private static void putCluster(BoltDatabase db, RowBatch batch) {
         String version = clusterVersion(db);
         if (!version.isEmpty()) {
-            String known = isLater(version) ? EtcdVersions.CLUSTER : version;
+            String known = EtcdVersions.isTooNew(version) ? EtcdVersions.CLUSTER : version;
             batch.put(ColumnFamily.CLUSTER, CLUSTER_VERSION.getBytes(UTF_8), known.getBytes(UTF_8));
         }
     }
 
-    private static boolean isLater(String version) {
-        int[] theirs = numbers(version);
-        int[] ours = numbers(EtcdVersions.CLUSTER);
-        return Arrays.compare(theirs, ours) > 0;
-    }
-
-    private static int[] numbers(String version) {
-        return Arrays.stream(version.split("\\.", -1))
-                .mapToInt(Integer::parseInt)
-                .toArray();
-    }
-
-    private static void putMembers(RestoredFromBackup restored, RowBatch batch) {
-        for (ClusterMember member : restored.members()) {
+    private static void putMembers(List<ClusterMember> members, RowBatch batch) {
+        for (ClusterMember member : members) {
             batch.put(
                     ColumnFamily.MEMBERS,
                     member.hexId().getBytes(UTF_8),

@@ -14,10 +14,10 @@ record ForeignFileCheck(DataDir dir) {
 
     /**
      * Files of the file system and of scripts that start a server: logs, process ids, options. Generated certificates
-     * ({@code fixtures}) are written before the member.
+     * ({@code fixtures}) are written before the member, and former members are kept as {@code member.SUFFIX}.
      */
-    private static final Pattern HARMLESS =
-            Pattern.compile("\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
+    private static final Pattern HARMLESS = Pattern.compile(
+            "\\..*|member\\..*|lost\\+found|fixtures|stdout|stderr|(.*\\.)?(log|out|err|pid|conf|ya?ml|json|env)");
 
     /** @throws UnusableDataDirException if there are such files */
     void requireNone() {

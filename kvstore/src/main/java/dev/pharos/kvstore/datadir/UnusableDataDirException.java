@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 public final class UnusableDataDirException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    UnusableDataDirException(String text) {
+    public UnusableDataDirException(String text) {
         this(text, null);
     }
 
-    UnusableDataDirException(String text, @Nullable Throwable cause) {
+    public UnusableDataDirException(String text, @Nullable Throwable cause) {
         super(text, cause);
     }
 }

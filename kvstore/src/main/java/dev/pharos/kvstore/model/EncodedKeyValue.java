@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.model;
 
+import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 
 /**
@@ -48,6 +49,18 @@ public final class EncodedKeyValue {
 
     public Bytes encoded() {
         return encoded;
+    }
+
+    /** Returns the pair as protobuf's object, which costs a copy. */
+    public KeyValue toMessage() {
+        return KeyValue.newBuilder()
+                .setKey(key().toByteString())
+                .setValue(value().toByteString())
+                .setCreateRevision(createRevision())
+                .setModRevision(modRevision())
+                .setVersion(version())
+                .setLease(lease())
+                .build();
     }
 
     public Bytes key() {

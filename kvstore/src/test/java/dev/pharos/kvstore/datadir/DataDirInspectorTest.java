@@ -154,7 +154,7 @@ class DataDirInspectorTest {
     }
 
     @Test
-    void a_directory_used_by_etcd_is_rejected_with_advice() throws IOException {
+    void a_directory_of_etcd_is_not_opened_before_it_is_converted() throws IOException {
         restored.make().run();
         putDatabase();
         Map<String, Integer> before = DirectoryContentHash.of(root);
@@ -162,9 +162,7 @@ class DataDirInspectorTest {
         assertThatThrownBy(() -> dir.lock(Duration.ZERO, FilledStore.LITTLE_MEMORY))
                 .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining(root.toString())
-                .hasMessageContaining("etcdctl snapshot save FILE")
-                .hasMessageContaining("etcdutl snapshot restore FILE --data-dir NEW-DIR --name NAME")
-                .hasMessageContaining("--initial-advertise-peer-urls PEER-URL");
+                .hasMessageContaining("must be converted first");
         assertThat(DirectoryContentHash.of(root)).isEqualTo(before);
     }
 

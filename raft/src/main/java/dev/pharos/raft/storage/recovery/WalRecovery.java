@@ -33,22 +33,20 @@ public final class WalRecovery {
         }
     }
 
-    /** The entries from a log's newest snapshot to its end. */
-    public record Extent(long snapshotIndex, long lastIndex) {}
-
     /**
      * Reads all segments of a log and its newest snapshot, and repairs nothing. A torn end is no damage.
      *
      * @throws StorageException if something is damaged
      */
-    public static Extent verify(Disk disk, SnapshotStore snapshots) {
+    public static LogContent read(Disk disk, SnapshotStore snapshots) {
         List<SegmentName> segments = SegmentFinder.find(disk);
         WalSummary summary = new WalSummary(segments);
         new WalScanner(disk, segments, summary).run();
-        EntryId start = snapshots.newestUsable(summary.markers()).at();
-        EntryCollector collector = new EntryCollector(start);
-        new WalScanner(disk, segmentsFrom(segments, start), collector).run();
-        return new Extent(start.index(), collector.last().index());
+        Snapshot snapshot = snapshots.newestUsable(summary.markers());
+        EntryCollector collector = new EntryCollector(snapshot.at());
+        ScanEnd end = new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
+        HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end, segments);
+        return new LogContent(summary.identity(), snapshot, hardState, collector.entries());
     }
 
     /** Reads the log, repairs its end if a crash has torn it, and prepares it for appending. */
@@ -72,7 +70,7 @@ public final class WalRecovery {
     private RecoveredLog recover(WalSummary summary, ScanEnd end, Snapshot snapshot) {
         EntryCollector collector = new EntryCollector(snapshot.at());
         new WalScanner(disk, segmentsFrom(segments, snapshot.at()), collector).run();
-        HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end);
+        HardState hardState = consistentHardState(summary.hardState(), snapshot.at(), collector.last(), end, segments);
 
         SegmentFinder.removeUnfinished(disk);
         repair(end);
@@ -92,11 +90,12 @@ public final class WalRecovery {
         return segments.subList(from, segments.size());
     }
 
-    private HardState consistentHardState(HardState stored, EntryId start, EntryId last, ScanEnd end) {
+    private static HardState consistentHardState(
+            HardState stored, EntryId start, EntryId last, ScanEnd end, List<SegmentName> segments) {
         long commit = Math.max(stored.commit(), start.index());
         if (stored.commit() < 0 || commit > last.index()) {
             throw StorageException.at(
-                    newest(),
+                    segments.get(segments.size() - 1).fileName(),
                     end.offset(),
                     "the log ends with " + last + ", but " + Long.toUnsignedString(stored.commit()) + " is committed");
         }

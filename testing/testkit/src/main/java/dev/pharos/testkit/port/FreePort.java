@@ -30,6 +30,13 @@ public final class FreePort {
                 .orElseThrow();
     }
 
+    /** Returns a port that is free for TCP and UDP. It isn't reserved, so use it at once. */
+    public static synchronized int nextWithUdp() {
+        int port = next();
+        RESERVATIONS.removeLast().close();
+        return port;
+    }
+
     private static synchronized boolean reserve(int port) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         try (ServerSocket socket = new ServerSocket()) {

@@ -1,0 +1,117 @@
+package dev.pharos.kvstore.offline;
+
+import dev.pharos.kvstore.alarm.Alarm;
+import dev.pharos.kvstore.apply.AppliedStateReader;
+import dev.pharos.kvstore.apply.MembershipRules;
+import dev.pharos.kvstore.apply.ReplicatedState;
+import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.BackendException;
+import dev.pharos.kvstore.backend.BackendOptions;
+import dev.pharos.kvstore.backup.Backup;
+import dev.pharos.kvstore.cluster.ClusterState;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DataDirContent;
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.kvstore.datadir.UnusableDataDirException;
+import dev.pharos.raft.storage.disk.StorageException;
+import dev.pharos.raft.storage.recovery.LogContent;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What a stopped member has on its disk. The caller makes sure that it doesn't run.
+ *
+ * @param copy has its store with every entry of the log applied, since any of them may have been acknowledged
+ * @param cluster the members according to that copy, like the revision and the alarm
+ * @param lastChange when it last applied a change of the keys
+ */
+public record StoppedMember(
+        DataDir dir,
+        DataDir copy,
+        LogContent log,
+        ClusterState cluster,
+        long revision,
+        boolean hasCorruptionAlarm,
+        Optional<Instant> lastChange) {
+    /**
+     * Reads and checks the whole log and the store.
+     *
+     * @param scratch a new directory with room for a copy of the store; the caller deletes it
+     * @throws UnusableDataDirException if they are missing, damaged or don't fit together
+     */
+    public static StoppedMember read(DataDir dir, Path scratch) {
+        DataDirContent content = dir.inspect();
+        if (content instanceof DataDirContent.RestoredFromBackup) {
+            throw new IllegalStateException(dir.root() + " is recovered or restored already; start its member");
+        }
+        if (!(content instanceof DataDirContent.Ours)) {
+            throw new UnusableDataDirException(
+                    content instanceof DataDirContent.Broken broken
+                            ? broken.reason()
+                            : "there is no data of Pharos in " + dir.root());
+        }
+        LogContent log;
+        try {
+            log = dir.readLog();
+            requireContinuous(
+                    Backend.readVerified(
+                            dir.store(),
+                            rows -> new AppliedStateReader(rows)
+                                    .applied()
+                                    .applied()
+                                    .index()),
+                    log);
+        } catch (StorageException | BackendException damage) {
+            throw new UnusableDataDirException(dir.root() + " is damaged: " + damage.getMessage(), damage);
+        }
+        try {
+            Optional<Instant> lastChange = Files.exists(dir.timeline())
+                    ? Optional.of(Files.getLastModifiedTime(dir.timeline()).toInstant())
+                    : Optional.empty();
+            DataDir copy = DataDir.at(scratch, Optional.empty());
+            DurableDirectories.copyFiles(dir.store(), copy.store());
+            try (LogReplay replay = open(copy)) {
+                replay.apply(log.entries());
+                ReplicatedState state = replay.store().replicatedState();
+                return new StoppedMember(
+                        dir,
+                        copy,
+                        log,
+                        state.cluster().state(),
+                        state.store().view().revision(),
+                        state.alarms().isActive(Alarm.Kind.CORRUPT),
+                        lastChange);
+            }
+        } catch (StorageException | BackendException | IOException failure) {
+            // This member may be the best survivor, so a recovery must not go on without it.
+            throw new IllegalStateException(
+                    dir.root() + " is sound, but its copy in " + scratch + " has failed: " + failure.getMessage()
+                            + "; make room there or set TMPDIR, stop the member, and try again",
+                    failure);
+        }
+    }
+
+    private static void requireContinuous(long applied, LogContent log) {
+        if (applied < log.snapshot().at().index() || applied > log.last().index()) {
+            throw new UnusableDataDirException("the store is at entry " + applied + ", but the log goes from "
+                    + log.snapshot().at().index() + " to " + log.last().index()
+                    + "; if the member was receiving a snapshot, start it for a moment, so that it installs it");
+        }
+    }
+
+    private static LogReplay open(DataDir copy) {
+        return new LogReplay(copy, BackendOptions.defaults(), new MembershipRules(Integer.MAX_VALUE));
+    }
+
+    /** Writes a backup of the copy, without a digest. */
+    public void writeBackup(OutputStream out) {
+        try (LogReplay replay = open(copy);
+                Backup backup = Backup.of(replay.store().backend())) {
+            backup.writeTo(out);
+        }
+    }
+}
