@@ -1,5 +1,6 @@
 package dev.pharos.server;
 
+import dev.pharos.kvstore.backup.AccountsHistory;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.operations.AutoMaintenance;
 import dev.pharos.kvstore.operations.AutoMaintenance.History;
@@ -14,6 +15,7 @@ import dev.pharos.server.api.console.page.LeaseExpiries;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.usage.ClusterUsage;
 import dev.pharos.server.api.grpc.AuthInterceptor;
+import dev.pharos.server.api.grpc.BackupService;
 import dev.pharos.server.api.grpc.ClientMetadataInterceptor;
 import dev.pharos.server.api.grpc.LeaderRequiredInterceptor;
 import dev.pharos.server.api.grpc.LearnerInterceptor;
@@ -54,9 +56,17 @@ record ClientApiFactory(
         return context.componentOptions().options();
     }
 
-    GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, ServerLog log) {
+    GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, AccountsHistory accounts, ServerLog log) {
         List<ServerServiceDefinition> definitions = new ArrayList<>(services.definitions());
         definitions.add(console.grpcService());
+        definitions.add(new BackupService(
+                        member,
+                        services::backend,
+                        context.pools().readers().of(Tenant.SERVER),
+                        console.monitor().timeline()::between,
+                        accounts,
+                        metrics.disk().restorableUntil::set)
+                .bindService());
         metrics.grpc()
                 .track(definitions.stream()
                         .map(ServerServiceDefinition::getServiceDescriptor)

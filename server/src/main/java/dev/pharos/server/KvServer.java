@@ -7,12 +7,14 @@ import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.KvStateMachine;
 import dev.pharos.kvstore.apply.KvStateMachine.Listeners;
 import dev.pharos.kvstore.apply.ResponseHeaderFactory;
+import dev.pharos.kvstore.backup.AccountsHistory;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.kvstore.lease.LeaseReaper;
 import dev.pharos.kvstore.lease.LeaseStore;
+import dev.pharos.kvstore.offline.EtcdTakeover;
 import dev.pharos.kvstore.operations.LeaseProposer;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.proposal.LinearizableReads;
@@ -31,6 +33,7 @@ import dev.pharos.server.api.v2.V2PeerStatistics;
 import dev.pharos.server.cluster.bootstrap.AutoJoin;
 import dev.pharos.server.cluster.bootstrap.Bootstrap;
 import dev.pharos.server.cluster.bootstrap.BootstrapSources;
+import dev.pharos.server.cluster.bootstrap.LeaseWait;
 import dev.pharos.server.cluster.bootstrap.MemberRemovedException;
 import dev.pharos.server.cluster.bootstrap.RaftNodeFactory;
 import dev.pharos.server.cluster.bootstrap.RestoreCheck;
@@ -106,7 +109,6 @@ import java.util.function.Consumer;
  */
 public final class KvServer implements AutoCloseable {
     private static final Duration DATA_DIR_LOCK_TIMEOUT = Duration.ofSeconds(10);
-
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
 
     private final ServerOptions options;
@@ -132,6 +134,7 @@ public final class KvServer implements AutoCloseable {
     private final MemberContext member;
     private final Authenticator authenticator;
     private final ClientEndpoints clientEndpoints;
+    private final AccountsHistory accounts = new AccountsHistory();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean removalReported = new AtomicBoolean();
 
@@ -181,6 +184,7 @@ public final class KvServer implements AutoCloseable {
                 DataDir.at(options.member().dataDir(), options.member().walDir());
         this.tls = resources.register(new MemberTls(options, metrics.security(), log));
         PeerClient peerClient = resources.register(new PeerClient(componentOptions.peerTimeout(), tls.peers()));
+        LeaseWait leaseWait = new LeaseWait(dataDir);
         RestoreCheck restoreCheck = new RestoreCheck(options, dataDir, peerClient, log);
         lockDataDir(dataDir, restoreCheck);
         this.auditLog = MetricsBindings.openAuditLog(options, metrics, log).map(resources::register);
@@ -188,11 +192,10 @@ public final class KvServer implements AutoCloseable {
         RaftStorage raftStorage = resources.register(new RaftStorage(dataDir, options.storage(), pools.segments()));
 
         BootstrapSources sources = BootstrapSources.of(peerClient, log);
-        Bootstrap initialBootstrap = Bootstrap.of(raftStorage.storage(), options, sources);
+        Bootstrap initial = Bootstrap.of(raftStorage.storage(), options, sources);
         this.receivedSnapshots = new ReceivedSnapshotFiles(dataDir);
-        this.store = resources.register(openStore(dataDir, initialBootstrap.identity()));
-        Bootstrap bootstrap =
-                initialBootstrap.resumed(store.replicatedState().cluster().state(), options, sources);
+        this.store = resources.register(openStore(dataDir, initial.identity()));
+        Bootstrap bootstrap = initial.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
         this.observers = StoreObservers.of(store, resources.register(startWatchHub()), metrics, options);
@@ -201,7 +204,6 @@ public final class KvServer implements AutoCloseable {
 
         this.peerLoops = clientResources.register(EventLoops.start(Math.max(1, PROCESSORS / 4), "peers"));
         this.eventLoops = clientResources.register(EventLoops.start(Math.max(2, PROCESSORS), "clients"));
-
         PeerNetwork network = resources.register(startPeerNetwork(bootstrap.identity()));
         PeerMembershipSync membership =
                 new PeerMembershipSync(bootstrap, network, metrics.network(), this::onMemberRemoved);
@@ -223,6 +225,7 @@ public final class KvServer implements AutoCloseable {
         followAuthentication();
         startBackgroundTasks(apis, console, membership, peerHashes);
         warmUp.await();
+        leaseWait.await(log);
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
         startPromotion(sources);
@@ -238,6 +241,7 @@ public final class KvServer implements AutoCloseable {
     private void followAuthentication() {
         logins = (request, result) -> {
             authenticator.onApplied(request, result);
+            accounts.onApplied(member.auth(), store.store().stagedRevision());
             if (request.hasAuthEnable() && !result.isRejected()) {
                 tls.warnOfOpenPeerPort();
             }
@@ -258,6 +262,7 @@ public final class KvServer implements AutoCloseable {
     private void lockDataDir(DataDir dataDir, RestoreCheck restoreCheck) throws InterruptedException {
         StartupLog.write(log, options, dataDir);
         restoreCheck.checkPeers();
+        EtcdTakeover.runIfNeeded(dataDir, componentOptions.backend(), componentOptions.membershipRules());
         resources.register(dataDir.lock(DATA_DIR_LOCK_TIMEOUT, componentOptions.backend()));
     }
 
@@ -440,7 +445,7 @@ public final class KvServer implements AutoCloseable {
         observers.registry().start(member);
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
-        GrpcServerConfig grpc = apis.createGrpc(observers.hub(), console, log);
+        GrpcServerConfig grpc = apis.createGrpc(observers.hub(), console, accounts, log);
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());

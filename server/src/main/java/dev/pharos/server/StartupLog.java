@@ -49,6 +49,9 @@ final class StartupLog {
         if (options.member().forceNewCluster()) {
             log.warn("--force-new-cluster is set: all other members are removed and must not run any more")
                     .write();
+            log.warn("--force-new-cluster may use revisions twice: fencing tokens go back, and watches miss changes;"
+                            + " `pharos cluster recover` prevents that")
+                    .write();
         }
         boolean hasData = dir.inspect() instanceof DataDirContent.Ours;
         log.info(hasData ? "server has already been initialized" : "Initialize and start etcd server")

@@ -1,6 +1,7 @@
 package dev.pharos.server.process;
 
 import dev.pharos.kvstore.activestore.ActiveStore;
+import dev.pharos.kvstore.backend.Backend;
 import dev.pharos.kvstore.backup.Backup;
 import dev.pharos.kvstore.lease.LeaseRenewals;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -71,6 +72,7 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     private final QuotaEnforcer quota;
     private final WatchHub hub;
+    private final ActiveStore store;
     private final List<ServerServiceDefinition> definitions;
 
     public GrpcServiceSet(MemberContext member, ActiveStore store, WatchHub hub, ServiceContext context) {
@@ -105,6 +107,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.leaseOperations = leases;
         this.leases = new LeaseService(leases);
         this.hub = hub;
+        this.store = store;
         this.cluster = new ClusterOperations(
                 member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member);
@@ -183,6 +186,10 @@ public final class GrpcServiceSet implements AutoCloseable {
         }
         reservation.responseBuilt();
         return reservation::responseSent;
+    }
+
+    public Backend backend() {
+        return store.backend();
     }
 
     public KvOperations kv() {

@@ -26,7 +26,7 @@ final class ClusterProcessMember implements AutoCloseable {
         ETCD
     }
 
-    private final Program program;
+    private Program program;
     private final String name;
     private ServerSettings setting;
     private List<String> beginning = List.of();
@@ -104,6 +104,11 @@ final class ClusterProcessMember implements AutoCloseable {
         process = program == Program.PHAROS ? new PharosProcess(whole) : new EtcdMemberProcess(whole);
         isPaused = false;
         connection = connect();
+    }
+
+    void swapTo(Program other) {
+        program = other;
+        restart();
     }
 
     void restart() {

@@ -16,6 +16,7 @@ import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
 import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.proto.pharospb.BackupsGrpc;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
@@ -176,6 +177,7 @@ final class AccessRules {
                 MaintenanceGrpc.getHashMethod(),
                 MaintenanceGrpc.getHashKVMethod(),
                 MaintenanceGrpc.getSnapshotMethod(),
+                BackupsGrpc.getReadChangesMethod(),
                 MaintenanceGrpc.getMoveLeaderMethod(),
                 MaintenanceGrpc.getDowngradeMethod());
     }

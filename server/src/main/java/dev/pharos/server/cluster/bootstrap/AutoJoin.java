@@ -81,7 +81,7 @@ public final class AutoJoin {
             if (remote.isEmpty()) {
                 report("no other member answers at its peer URL; the initial cluster is "
                         + options.bootstrap().initialCluster());
-            } else if (ownsPeerUrls(remote.get())) {
+            } else if (ownsPeerUrls(remote.get()) && isVersionChecked(join, remote.get())) {
                 Optional<ClusterMember> self = callVoter(remote.get().members(), this::prepare)
                         .flatMap(Function.identity())
                         .flatMap(remote.get()::member);
@@ -93,6 +93,17 @@ public final class AutoJoin {
         }
         throw new ServerStartException(
                 "could not join the cluster in " + TIMEOUT.toMinutes() + " minutes: " + obstacle);
+    }
+
+    /** Before anything is changed: a member that can't start must not be added, nor replace another. */
+    private boolean isVersionChecked(ClusterJoin join, RemoteCluster remote) throws InterruptedException {
+        boolean isReported = join.checkVersion(remote.members().stream()
+                .filter(member -> !Set.copyOf(member.peerUrls()).equals(peerUrls))
+                .toList());
+        if (!isReported) {
+            report("no member reports the version of its cluster");
+        }
+        return isReported;
     }
 
     /** The other founders may have no quorum without this one, so they can't be asked through their client API. */

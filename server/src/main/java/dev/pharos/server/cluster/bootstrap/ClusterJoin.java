@@ -9,20 +9,29 @@ import dev.pharos.raft.storage.record.LogIdentity;
 import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.cluster.peer.client.RemoteCluster;
 import dev.pharos.server.config.ServerStartException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Joins a running cluster: asks its members for the ID of the new member. One thread. */
 final class ClusterJoin {
+    private static final Duration RETRY_TIME = Duration.ofSeconds(5);
+    private static final int MIN_ATTEMPTS = 3;
+    private static final long VERSION_PAUSE_MILLIS = 500;
+    private static final String INCOMPATIBLE = "incompatible with current running cluster";
+
     private final InitialCluster cluster;
     private final String name;
     private final BootstrapSources sources;
+    private String lastFailure = "no other member is known";
 
     /** @param cluster the members of the cluster according to the options, including this one */
     ClusterJoin(InitialCluster cluster, String name, BootstrapSources sources) {
@@ -32,11 +41,23 @@ final class ClusterJoin {
     }
 
     Bootstrap run() throws InterruptedException {
-        RemoteCluster remote = fetchRemoteCluster(sources.peerClient()::membersToJoin)
-                .orElseThrow(
-                        () -> new ServerStartException("cannot fetch cluster info from peer urls: could not retrieve"
-                                + " cluster information from the given URLs"));
-        return joinAs(findSelf(remote), remote);
+        long deadline = System.nanoTime() + RETRY_TIME.toNanos();
+        for (int attempt = 1; ; attempt++) {
+            Optional<RemoteCluster> remote = fetchRemoteCluster(sources.peerClient()::membersToJoin);
+            if (remote.isPresent()) {
+                return joinAs(findSelf(remote.get()), remote.get());
+            }
+            String problem = "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
+                    + " the given URLs: " + lastFailure;
+            if (otherUrls().isEmpty() || (attempt >= MIN_ATTEMPTS && System.nanoTime() - deadline >= 0)) {
+                throw new ServerStartException(problem);
+            }
+            sources.log()
+                    .warn("cannot join yet; trying again")
+                    .with("error", problem)
+                    .write();
+            TimeUnit.MILLISECONDS.sleep(RETRY_TIME.toMillis() / 5);
+        }
     }
 
     /** Joins as a member that the cluster has already added. */
@@ -53,10 +74,7 @@ final class ClusterJoin {
 
     private Optional<RemoteCluster> fetchRemoteCluster(Function<List<String>, Future<RemoteCluster>> ask)
             throws InterruptedException {
-        List<String> urls = cluster.members().entrySet().stream()
-                .filter(member -> !member.getKey().equals(name))
-                .flatMap(member -> texts(member.getValue()).stream())
-                .toList();
+        List<String> urls = otherUrls();
         if (urls.isEmpty()) {
             return Optional.empty();
         }
@@ -64,8 +82,17 @@ final class ClusterJoin {
             return Optional.of(ask.apply(urls).get())
                     .filter(remote -> !remote.members().isEmpty());
         } catch (ExecutionException unreachable) {
+            lastFailure = String.valueOf(Objects.requireNonNullElse(unreachable.getCause(), unreachable)
+                    .getMessage());
             return Optional.empty();
         }
+    }
+
+    private List<String> otherUrls() {
+        return cluster.members().entrySet().stream()
+                .filter(member -> !member.getKey().equals(name))
+                .flatMap(member -> texts(member.getValue()).stream())
+                .toList();
     }
 
     private ClusterMember findSelf(RemoteCluster remote) throws InterruptedException {
@@ -133,18 +160,30 @@ final class ClusterJoin {
      * Requires that at least one member reports a cluster version, and that this member supports every reported one.
      */
     private void requireSupportedVersion(List<ClusterMember> running) throws InterruptedException {
+        for (int attempt = 0; attempt < MIN_ATTEMPTS; attempt++) {
+            if (checkVersion(running)) {
+                return;
+            }
+            TimeUnit.MILLISECONDS.sleep(VERSION_PAUSE_MILLIS);
+        }
+        throw new ServerStartException(INCOMPATIBLE + ": no member reports the version of its cluster");
+    }
+
+    /**
+     * Returns whether a member reports a cluster version.
+     *
+     * @throws ServerStartException if this member doesn't support it
+     */
+    boolean checkVersion(List<ClusterMember> running) throws InterruptedException {
         boolean isReported = false;
-        boolean isSupported = true;
         for (ClusterMember member : running) {
             Optional<String> version = clusterVersion(member, sources.peerClient());
             isReported |= version.isPresent();
-            isSupported &= version.stream()
-                    .noneMatch(reported -> EtcdVersions.isBelow(EtcdVersions.CLUSTER, reported)
-                            || EtcdVersions.isBelow(reported, EtcdVersions.LOWEST_CLUSTER));
+            version.flatMap(EtcdVersions::findJoinObstacle).ifPresent(obstacle -> {
+                throw new ServerStartException(INCOMPATIBLE + ": " + obstacle);
+            });
         }
-        if (!isReported || !isSupported) {
-            throw new ServerStartException("incompatible with current running cluster");
-        }
+        return isReported;
     }
 
     private static Optional<String> clusterVersion(ClusterMember member, PeerClient peerClient)

@@ -27,6 +27,8 @@ public final class DiskMetrics {
     /** When this member last sent a backup, in seconds since 1970; 0 if it never has. */
     public final Gauge lastBackup;
 
+    public final Gauge restorableUntil;
+
     public final Histogram snapshotRecordSync;
     public final Histogram snapshotDbSync;
     public final Histogram snapshotDbSave;
@@ -53,6 +55,9 @@ public final class DiskMetrics {
                 Buckets.exponential(0.01, 2, 17));
         lastBackup = registry.gauge(
                 "pharos_backup_last_timestamp_seconds", "When this member last sent a backup; 0 if it never has.");
+        restorableUntil = registry.gauge(
+                "pharos_backup_restorable_timestamp_seconds",
+                "The latest moment that a continuous backup can restore, as it last told this member; otherwise 0.");
         snapshotRecordSync = registry.histogram(
                 "etcd_snap_fsync_duration_seconds", "Time to sync a snapshot's record to disk.", StandardBuckets.DISK);
         snapshotDbSync = registry.histogram(

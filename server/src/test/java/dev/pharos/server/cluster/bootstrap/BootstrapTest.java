@@ -237,7 +237,7 @@ class BootstrapTest {
             clusterVersion = unknown;
             assertThatThrownBy(() -> bootstrap("a", OWN, "a=" + OWN + ",b=" + peerUrl, "existing"))
                     .isInstanceOf(ServerStartException.class)
-                    .hasMessage("incompatible with current running cluster");
+                    .hasMessageStartingWith("incompatible with current running cluster: ");
         }
         clusterVersion = "3.4.0";
         assertThat(bootstrap("a", OWN, "a=" + OWN + ",b=" + peerUrl, "existing")
@@ -270,8 +270,9 @@ class BootstrapTest {
         String nobody = "http://127.0.0.1:1";
         assertThatThrownBy(() -> bootstrap("a", peerUrl, "a=" + peerUrl + ",b=" + nobody, "existing"))
                 .isInstanceOf(ServerStartException.class)
-                .hasMessage("cannot fetch cluster info from peer urls: could not retrieve cluster information from the"
-                        + " given URLs");
+                .hasMessageStartingWith(
+                        "cannot fetch cluster info from peer urls: could not retrieve cluster information from the"
+                                + " given URLs: no response from [" + nobody);
     }
 
     private Bootstrap bootstrap(String name, String own, String cluster, String state) throws InterruptedException {

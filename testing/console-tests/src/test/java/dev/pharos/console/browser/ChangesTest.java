@@ -3,6 +3,7 @@ package dev.pharos.console.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.registration.Registration;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -194,6 +196,20 @@ class ChangesTest {
         browser.awaitText("This moment can’t be shown", "has been compacted");
         browser.click("Back to now");
         browser.awaitText("happily ever after");
+    }
+
+    @Test
+    void the_deletion_of_a_folder_is_undone_without_what_was_written_later() {
+        shop.client.kv().put("mishap/a", "1");
+        long before = shop.client.kv().put("mishap/b", "1").revision();
+        shop.client.kv().delete(Delete.prefix("mishap/"));
+        shop.client.kv().put("mishap/b", "2");
+        openForChanges("keys?prefix=mishap/");
+        browser.run("location.hash += '&revision=' + arguments[0]", before);
+        browser.click("Undo later changes");
+        browser.awaitMatch("mishap/a is created again mishap/b stays: it was written later");
+        browser.confirm("Write back");
+        assertThat(List.of(shop.valueOf("mishap/a"), shop.valueOf("mishap/b"))).containsExactly("1", "2");
     }
 
     @Test

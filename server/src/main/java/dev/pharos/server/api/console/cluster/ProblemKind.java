@@ -10,7 +10,7 @@ public enum ProblemKind {
     NO_LEADER(
             "The cluster has no leader",
             "Writes fail until more than half of the voters run and reach each other. Start those that are down. If"
-                    + " they are lost for good, see “Lost quorum” in docs/operate/operations.md.",
+                    + " they are lost for good, see “Lost quorum” in docs/operate/recovery.md.",
             "systemctl start pharos   # on each machine whose member is down"),
     QUORUM_AT_RISK(
             "One more failure stops the cluster: {up} of {voters} voters are up",
@@ -103,11 +103,11 @@ public enum ProblemKind {
     BACKUP_MISSING(
             "No member has sent a backup yet",
             "Take one at least every day, and keep it on another machine:",
-            "etcdctl snapshot save backup.db"),
+            "pharos backup --to DIR"),
     BACKUP_OLD(
             "The last backup is {hours} hours old",
             "Take one at least every day, and keep it on another machine:",
-            "etcdctl snapshot save backup.db"),
+            "pharos backup --to DIR"),
     CERTIFICATE_EXPIRES(
             "A certificate of {member} expires in {days} days ({use})",
             "Replace its file. The member loads it without a restart.",

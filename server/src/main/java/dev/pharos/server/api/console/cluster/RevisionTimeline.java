@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.cluster;
 
+import dev.pharos.wire.proto.pharospb.RevisionTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -170,6 +171,30 @@ public final class RevisionTimeline {
         return later == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(periods.get(later - 1).revision());
+    }
+
+    /** Returns whether this member knows the revision of a time. It doesn't if it has missed changes around then. */
+    public synchronized boolean knows(long millis, long nowMillis) {
+        int later = firstPeriod(period -> period.endMillis() > millis);
+        return later == periods.size()
+                || millis <= periods.get(later).startMillis()
+                || timeOf(periods.get(later).revision(), nowMillis).isPresent();
+    }
+
+    /** Returns by which times this member had the revisions after one, in order. The last is for the other one. */
+    public synchronized List<RevisionTime> between(long after, long through, long nowMillis) {
+        List<RevisionTime> times = new ArrayList<>();
+        long revision = after;
+        for (int index = firstPeriod(period -> period.revision() > after); revision < through; index++) {
+            Period period = index < periods.size() ? periods.get(index) : new Period(through, nowMillis, nowMillis);
+            revision = Math.min(through, period.revision());
+            times.add(RevisionTime.newBuilder()
+                    .setRevision(revision)
+                    .setMillis(period.endMillis())
+                    .setAwaySinceMillis(timeOf(revision, nowMillis).isPresent() ? 0 : period.startMillis())
+                    .build());
+        }
+        return times;
     }
 
     /** Returns the index of the first period that matches, given that all later ones match, too. */

@@ -45,6 +45,10 @@ final class KeyReader {
         return revision;
     }
 
+    long newestRevision() {
+        return view.revision();
+    }
+
     long compactRevision() {
         return view.compactRevision();
     }

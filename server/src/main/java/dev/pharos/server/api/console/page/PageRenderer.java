@@ -21,7 +21,7 @@ public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
             ("revision time folder filter service port prefix from key version text values lease proxy generation user"
-                            + " address window sort quick")
+                            + " address window sort quick exact")
                     .split(" "));
 
     /** Pages that have to look at every key say that they are incomplete after this time. */
@@ -33,6 +33,8 @@ public final class PageRenderer {
             Map.entry("sites", SitesPage::render),
             Map.entry("coordination", CoordinationPage::render),
             Map.entry("keys", KeysPage::render),
+            Map.entry("moment", request -> new JsonObjectBuilder()),
+            Map.entry("undo", UndoPage::render),
             Map.entry("leases", LeasesPage::render),
             Map.entry("haproxy", HaproxyPage::render),
             Map.entry("access", AccessPage::render),
@@ -46,7 +48,7 @@ public final class PageRenderer {
     private static final Duration PROMETHEUS_TIME_LIMIT = Duration.ofSeconds(5);
 
     /** These are too expensive to be repeated for every change. */
-    public static final Set<String> NOT_STREAMED = Set.of("search", "doctor", "bundle");
+    public static final Set<String> NOT_STREAMED = Set.of("search", "undo", "doctor", "bundle");
 
     private interface Page {
         JsonObjectBuilder render(PageRequest request) throws InterruptedException;

@@ -65,6 +65,12 @@ final class PageRequest {
                     "this member knows no revision as early as " + text("time")
                             + "; choose a later time, or a revision");
         }
+        if (parameters.containsKey("exact") && !sources.cluster().timeline().knows(requestedTime(), nowMillis)) {
+            throw new PageException(
+                    410,
+                    "this member was away at " + text("time")
+                            + "; name another one in --endpoints, or give a revision");
+        }
         return revision;
     }
 

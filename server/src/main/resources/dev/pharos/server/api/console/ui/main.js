@@ -16,7 +16,7 @@ import { formatTime, language, loadLanguage, t, translations } from './text.js';
 import { TimeBar } from './timebar.js';
 import { html, render, stored, useEffect, useLayoutEffect, useRef, useState } from './view.js';
 
-/** The names are those of the server's pages. Each view gets `data`, `params`, `status`, `canChange`, `isConnected`. */
+/** The names are those of the server's pages. Each view gets `data`, `params`, `status`, `canChange`, `canUndo`, `isConnected`. */
 const PAGES = {
   overview: { title: () => t('Overview'), View: OverviewPage },
   services: { title: () => t('Services'), View: ServicesPage },
@@ -169,7 +169,7 @@ function App() {
       ${status && !status.isRoot && html`<p class="muted">${t('You only see the keys that your roles may read, and the services, locks and proxies in them.')}</p>`}
       ${error?.status < 500 && html`<${Refusal} error=${error} params=${params} />`}
       ${hasData && html`<div class="page ${error ? 'stale' : ''}">
-        <${View} data=${data} params=${shown.params} status=${status} canChange=${canChange} isConnected=${isConnected} />
+        <${View} data=${data} params=${shown.params} status=${status} canChange=${canChange} canUndo=${isEditing && status?.hasLeader} isConnected=${isConnected} />
       </div>`}
       <${ChangeDialog} />
       ${isSearching && html`<${SearchDialog} pages=${PAGES} onClose=${() => setSearching(false)} />`}

@@ -236,8 +236,8 @@ export default {
   'For the past, only leases with keys are known, without the time that they had left.':
     '对于过去的时刻，只能显示带有键的租约，且没有剩余时间。',
   'The cluster has no leader': '集群没有领导者',
-  'Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operate/operations.md.':
-    '在超过半数的投票成员运行且互相连通之前，写入都会失败。请启动已停止的成员。如果它们已无法恢复，请参阅 docs/operate/operations.md 中的“Lost quorum”。',
+  'Writes fail until more than half of the voters run and reach each other. Start those that are down. If they are lost for good, see “Lost quorum” in docs/operate/recovery.md.':
+    '在超过半数的投票成员运行且互相连通之前，写入都会失败。请启动已停止的成员。如果它们已无法恢复，请参阅 docs/operate/recovery.md 中的“Lost quorum”。',
   'Member {member} is unreachable': '成员 {member} 不可达',
   'Check that it runs, and that its peer URL {urls} can be reached. If it is lost for good, see “Replace a dead member” in docs/operate/operations.md.':
     '请检查它是否在运行，以及它的对等 URL {urls} 是否可达。如果它已无法恢复，请参阅 docs/operate/operations.md 中的“Replace a dead member”。',
@@ -483,4 +483,16 @@ export default {
     '其客户端的写入会失败。磁盘可能已挂起：请查看它的日志和内核日志，然后重启它。',
   'Member {member} is connected, but doesn’t say how it is': '成员 {member} 已连接，但未报告其状态',
   'It may be frozen or overloaded. Check its machine and its log.': '它可能已冻结或过载。请检查其机器和日志。',
+  'Undo later changes': '撤销此后的修改',
+  'Undo the changes of {folder} after revision {revision}': '撤销 {folder} 在修订版本 {revision} 之后的修改',
+  'is created again': '重新创建',
+  'gets its old value': '恢复旧值',
+  'stays: it was written later': '保留：之后被写入过',
+  'stays: it is new': '保留：新建的键',
+  'stays: it has a lease': '保留：带有租约',
+  'That is too much for one transaction. This command does it in steps:': '内容过多，无法在一个事务中完成。此命令可分步完成：',
+  'There is nothing to write back.': '没有需要写回的内容。',
+  'Change': '修改',
+  'Write back': '写回',
+  'A key has changed in the meantime, so nothing was written. Open this again.': '有键在此期间被修改，因此未写入任何内容。请重新打开。',
 };

@@ -2,6 +2,7 @@ package dev.pharos.server.api.console.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.wire.proto.pharospb.RevisionTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,23 @@ class RevisionTimelineTest {
         assertThat(timeline.timeOf(50, second(600))).hasValue(second(5));
         assertThat(timeline.timeOf(51, second(600))).isEmpty();
         assertThat(timeline.revisionAt(second(300))).hasValue(50);
+        assertThat(timeline.knows(second(300), second(600))).isFalse();
+        assertThat(timeline.knows(second(4) + 500, second(600))).isTrue();
+        assertThat(timeline.between(10, timeline.revisionAt(second(600)).orElseThrow(), second(600)))
+                .filteredOn(time -> time.getAwaySinceMillis() != 0)
+                .hasSize(1);
+    }
+
+    @Test
+    void a_backup_gets_no_time_before_its_revision() {
+        RevisionTimeline timeline = runFor(3);
+
+        assertThat(timeline.between(10, 25, second(9)))
+                .map(RevisionTime::getMillis)
+                .containsExactly(second(2), second(3));
+        assertThat(timeline.between(25, 31, second(9)))
+                .map(RevisionTime::getMillis)
+                .containsExactly(second(3), second(9));
     }
 
     @Test

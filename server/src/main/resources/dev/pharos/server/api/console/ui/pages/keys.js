@@ -1,6 +1,6 @@
-import { load } from '../api.js';
-import { showKey } from '../bytes.js';
-import { Empty, Notice, Pager, ParamInput } from '../components.js';
+import { call, load } from '../api.js';
+import { gatewayKey, showKey } from '../bytes.js';
+import { Empty, Notice, Pager, ParamInput, Table, confirmChange } from '../components.js';
 import { lastingParams, linkTo, linkWith, replaceParams } from '../route.js';
 import { formatNumber, t } from '../text.js';
 import { html, useEffect, useState } from '../view.js';
@@ -58,7 +58,41 @@ function Level({ data, params, status }) {
   return html`<${Entries} entries=${data.entries} params=${params} /><${Pager} next=${data.next} from=${params.from} />`;
 }
 
-export function KeysPage({ data, params, status, canChange }) {
+/** The server decides what an undo changes, by the same rules as `pharos undo`. It is one transaction, or none. */
+async function askToUndo(prefix, revision) {
+  const title = t('Undo the changes of {folder} after revision {revision}', { folder: showKey(prefix) || t('All keys'), revision: `${revision}` });
+  const { steps = [], isTooLarge, error } = await load('undo', { prefix, revision }).catch(failure => ({ error: failure.message }));
+  const labels = {
+    RESTORE: t('is created again'),
+    REVERT: t('gets its old value'),
+    LEAVE_LATER: t('stays: it was written later'),
+    LEAVE_NEW: t('stays: it is new'),
+    LEAVE_LEASED: t('stays: it has a lease'),
+  };
+  const writes = steps.filter(step => step.value !== undefined);
+  const command = `pharos undo --prefix '${showKey(prefix).replaceAll("'", "'\\''")}' --to ${revision}`;
+  const reason = error ?? (isTooLarge ? t('That is too much for one transaction. This command does it in steps:') : t('There is nothing to write back.'));
+  confirmChange({
+    title,
+    submit: t('Write back'),
+    isDangerous: true,
+    body: html`${!writes.length && html`<${Empty} title=${reason} command=${isTooLarge && command} />`}
+      ${steps.length > 0 && html`<${Table} rows=${steps} keyOf=${step => step.key} columns=${[
+        [t('Key'), step => html`<span class="mono">${showKey(step.key)}</span>`],
+        [t('Change'), step => labels[step.action]],
+      ]} />`}`,
+    async action() {
+      if (!writes.length) throw new Error(reason);
+      const { succeeded } = await call('kv/txn', {
+        compare: writes.map(step => ({ key: gatewayKey(step.key), target: 'MOD', mod_revision: step.modRevision })),
+        success: writes.map(step => ({ request_put: { key: gatewayKey(step.key), value: step.value } })),
+      });
+      if (!succeeded) throw new Error(t('A key has changed in the meantime, so nothing was written. Open this again.'));
+    },
+  });
+}
+
+export function KeysPage({ data, params, status, canChange, canUndo }) {
   return html`<div class="keys ${data.key ? 'with-key' : ''}">
     <section class="card" aria-label=${t('Keys')}>
       <div class="card-head">
@@ -66,6 +100,7 @@ export function KeysPage({ data, params, status, canChange }) {
         <div class="actions">
           <span class="muted">${t('{count} in all', { count: formatNumber(data.count) })}</span>
           ${canChange && html`<button onClick=${() => askToCreate(params.prefix ?? '')}>${t('New key')}</button>`}
+          ${canUndo && data.past && html`<button onClick=${() => askToUndo(params.prefix ?? '', data.past.revision)}>${t('Undo later changes')}</button>`}
         </div>
       </div>
       <div class="key-search">

@@ -1,0 +1,86 @@
+package dev.pharos.server.api.grpc;
+
+import dev.pharos.kvstore.backend.Backend;
+import dev.pharos.kvstore.backend.BackendSnapshot;
+import dev.pharos.kvstore.backup.AccountsHistory;
+import dev.pharos.kvstore.backup.BackupFeed;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.wire.proto.pharospb.BackupsGrpc;
+import dev.pharos.wire.proto.pharospb.Changes;
+import dev.pharos.wire.proto.pharospb.ChangesRequest;
+import dev.pharos.wire.proto.pharospb.RevisionTime;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** The gRPC service {@code pharospb.Backups}, from which {@code pharos backup} gets the changes between snapshots. */
+public final class BackupService extends BackupsGrpc.BackupsImplBase {
+    private static final Duration MAX_CLOCK_ERROR = Duration.ofMinutes(10);
+
+    /** Knows when the store had which revision. */
+    public interface Times {
+        /** Returns by which times it had the revisions after one, in order. The last is for the other one. */
+        List<RevisionTime> between(long after, long through, long nowMillis);
+    }
+
+    private final MemberContext member;
+    private final Supplier<Backend> backend;
+    private final Executor readers;
+    private final Times times;
+    private final AccountsHistory accounts;
+    private final LongConsumer onRestorable;
+
+    /** @param onRestorable gets the time, in seconds since 1970, up to which a caller's backup can be restored */
+    public BackupService(
+            MemberContext member,
+            Supplier<Backend> backend,
+            Executor readers,
+            Times times,
+            AccountsHistory accounts,
+            LongConsumer onRestorable) {
+        this.accounts = accounts;
+        this.member = member;
+        this.backend = backend;
+        this.readers = readers;
+        this.times = times;
+        this.onRestorable = onRestorable;
+    }
+
+    @Override
+    public void readChanges(ChangesRequest request, StreamObserver<Changes> call) {
+        GrpcResponder.send(call, () -> member.reads().confirm().thenApplyAsync(confirmed -> read(request), readers));
+    }
+
+    private Changes read(ChangesRequest request) {
+        Changes.Builder changes;
+        try (BackendSnapshot rows = backend.get().snapshot()) {
+            BackupFeed reader =
+                    new BackupFeed(rows, member.applied().headerFactory().clusterId(), accounts);
+            changes = request.hasAfter() ? reader.readAfter(request.getAfter()) : reader.start();
+        }
+        changes.addAllTimes(times.between(
+                changes.getFrom().getRevision(), changes.getTo().getRevision(), System.currentTimeMillis()));
+        changes.getToBuilder().setMillis(timeOfEnd(changes));
+        if (request.getRestorableMillis() > 0 && changes.getDiscontinuity().isEmpty()) {
+            onRestorable.accept(TimeUnit.MILLISECONDS.toSeconds(request.getRestorableMillis()));
+        }
+        return changes.build();
+    }
+
+    /** The clocks of members differ a little, and the times of a backup must not go back because of that. */
+    private static long timeOfEnd(Changes.Builder changes) {
+        long now = System.currentTimeMillis();
+        long known = changes.getTimesList().stream()
+                .mapToLong(RevisionTime::getMillis)
+                .max()
+                .orElse(0);
+        long before = changes.getFrom().getMillis();
+        return Math.max(
+                changes.getMore() ? Math.max(known, changes.getTo().getMillis()) : now,
+                before - now < MAX_CLOCK_ERROR.toMillis() ? before : 0);
+    }
+}
