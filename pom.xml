@@ -119,6 +119,8 @@
     <pebble.version>4.1.2</pebble.version>
     <dropwizard.version>4.2.39</dropwizard.version>
     <micrometer.version>1.16.9</micrometer.version>
+    <aws.version>2.59.7</aws.version>
+    <tink.version>1.24.0</tink.version>
 
     <!-- Libraries for tests and benchmarks -->
     <junit.version>5.14.4</junit.version>

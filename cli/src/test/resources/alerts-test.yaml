@@ -186,3 +186,10 @@ tests:
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosMemberStalled"}', value: 1}]}
+  - interval: 30s
+    input_series:
+      - {series: 'pharos_backup_restorable_timestamp_seconds{job="p",instance="a"}', values: 1+30x10 301x20}
+      - {series: 'pharos_backup_restorable_timestamp_seconds{job="without",instance="a"}', values: 0x31}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 10m, exp_samples: []}
+      - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosBackupBehind"}', value: 1}]}

@@ -3,6 +3,9 @@ package dev.pharos.cli;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.FlagHelp;
+import dev.pharos.cli.backup.BackupCommands;
+import dev.pharos.cli.backup.RestoreCommand;
+import dev.pharos.cli.backup.UndoCommand;
 import dev.pharos.cli.cluster.ClusterCommand;
 import dev.pharos.cli.completion.CompletionNode;
 import dev.pharos.cli.completion.CompletionNode.Choice;
@@ -11,6 +14,7 @@ import dev.pharos.cli.operate.QuotaCommands;
 import dev.pharos.cli.operate.TopCommand;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.services.AdjustInstanceCommand;
 import dev.pharos.cli.services.GrantServiceCommand;
 import dev.pharos.cli.services.ListServicesCommand;
@@ -28,7 +32,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A subcommand of {@code pharos} that has commands of its own, or is a single one without a name.
+ * A subcommand of {@code pharos} that has commands of its own, or is a single one without a name, or both.
  *
  * @param flags those that all its commands have
  */
@@ -44,6 +48,10 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
             case "doctor" -> Optional.of(single(name, ServicesContext.FLAGS, new DoctorCommand()));
             case "top" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new TopCommand()));
             case "quota" -> Optional.of(quota());
+            case "backup" ->
+                Optional.of(new CommandGroup(name, "", ServicesContext.CONNECTION_FLAGS, BackupCommands.all()));
+            case "restore" -> Optional.of(single(name, List.of(CommonFlags.OUTPUT), new RestoreCommand()));
+            case "undo" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new UndoCommand()));
             default -> Optional.empty();
         };
     }

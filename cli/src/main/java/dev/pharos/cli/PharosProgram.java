@@ -8,6 +8,7 @@ import dev.pharos.cli.arguments.UsageException;
 import dev.pharos.cli.completion.CompletionNode;
 import dev.pharos.cli.completion.CompletionNode.Choice;
 import dev.pharos.cli.completion.ShellCompletion;
+import dev.pharos.cli.etcdutl.console.FileErrorText;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.CommandLineProgram;
 import dev.pharos.cli.runtime.ErrorHint;
@@ -17,7 +18,9 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.wire.BuildInfo;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +39,9 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("doctor", "Says what is wrong with a cluster, an agent or a data directory"),
             new Choice("top", "Shows who uses the cluster most"),
             new Choice("quota", "Limits users and prefixes"),
+            new Choice("backup", "Keeps a backup current, lists it and verifies it"),
+            new Choice("restore", "Builds a member or a cluster from a backup"),
+            new Choice("undo", "Writes back the values that keys had before a mistake"),
             new Choice("version", "Prints the version"),
             new Choice("completion", "Prints the completion for a shell"),
             new Choice("help", "Explains the commands"));
@@ -56,7 +62,7 @@ public final class PharosProgram extends CommandLineProgram {
         List<String> rest = new ArrayList<>(arguments.subList(Math.min(1, arguments.size()), arguments.size()));
         if (name.equals("version")) {
             return printPage(BuildInfo.current().line() + "\netcd API Version: " + EtcdVersions.SERVER
-                    + "\nJava Version: " + Runtime.version() + "\n");
+                    + "\nData Format: " + DataDir.FORMAT + "\nJava Version: " + Runtime.version() + "\n");
         }
         if (name.equals("completion")) {
             return complete(rest);
@@ -67,10 +73,13 @@ public final class PharosProgram extends CommandLineProgram {
 
     private int execute(CommandGroup group, List<String> arguments) throws InterruptedException {
         Optional<Command> single = group.command("");
-        if (single.isPresent()) {
+        int index = group.commandIndex(arguments);
+        if (single.isPresent()
+                && (index < 0
+                        || arguments.get(index).isEmpty()
+                        || group.command(arguments.get(index)).isEmpty())) {
             return execute(group, single.get(), arguments);
         }
-        int index = group.commandIndex(arguments);
         if (index >= 0 && arguments.get(index).equals("help")) {
             arguments.set(index, "--help");
             index = group.commandIndex(arguments);
@@ -143,6 +152,9 @@ public final class PharosProgram extends CommandLineProgram {
         }
         if (failure instanceof IllegalStateException) {
             return printError(ExitException.error(message));
+        }
+        if (failure instanceof UncheckedIOException unchecked) {
+            return printError(ExitException.error(FileErrorText.of(unchecked)));
         }
         throw failure;
     }

@@ -37,9 +37,13 @@ final class ArchitectureTest {
             .allow("services.output", "output", "services.registry")
             .allow("services", sharedAnd("services.registry", "services.output"))
             .allow("services.register", sharedAnd("services.output", "services"))
-            .allow("cluster", sharedAnd("etcdutl.console", "etcdutl.datadir"))
             .allow("operate", sharedAnd("services"))
-            .allow(PackageMap.ENTRANCE, sharedAnd("operate", "services", "services.register", "cluster"))
+            .allow("backup.archive", "text", "runtime")
+            .allow("backup", sharedAnd("etcdutl.console", "etcdutl.datadir", "services", "operate", "backup.archive"))
+            .allow("cluster", sharedAnd("etcdutl.console", "backup", "backup.archive"))
+            .allow(
+                    PackageMap.ENTRANCE,
+                    sharedAnd("operate", "services", "services.register", "cluster", "backup", "etcdutl.console"))
             .allow("training", "runtime", "etcdctl", PackageMap.ENTRANCE);
 
     private static String[] sharedAnd(String... packages) {

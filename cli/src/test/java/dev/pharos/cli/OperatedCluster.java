@@ -29,10 +29,12 @@ final class OperatedCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     final LocalCluster cluster;
+    private final Path folder;
     private final Map<String, String> passwords = new ConcurrentHashMap<>();
     private final List<Client> clients = new ArrayList<>();
 
     OperatedCluster(Path folder, int members, String... flags) throws InterruptedException {
+        this.folder = folder;
         this.cluster = LocalCluster.start(
                 folder,
                 members,
@@ -87,6 +89,7 @@ final class OperatedCluster implements AutoCloseable {
         environment.put(
                 "ETCDCTL_ENDPOINTS",
                 cluster.members().stream().map(LocalServer::endpoint).collect(Collectors.joining(",")));
+        environment.put("HOME", folder.toString());
         if (passwords.containsKey(user)) {
             environment.put("ETCDCTL_USER", user + ":" + passwords.get(user));
         }

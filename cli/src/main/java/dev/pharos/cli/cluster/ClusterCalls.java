@@ -25,6 +25,10 @@ import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +39,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The calls of one command to the members of a {@link ClusterFolder}, as the user root. Not thread-safe. */
@@ -142,6 +148,41 @@ final class ClusterCalls implements AutoCloseable {
         return found.get(0);
     }
 
+    /** Returns whether a member that runs confirms that it is current. That needs no login, which needs a leader. */
+    boolean hasQuorum() throws IOException, InterruptedException {
+        for (LocalMember member : folder.members()) {
+            if (member.isAwake() && answersLinearizably(member)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean answersLinearizably(LocalMember member) throws InterruptedException {
+        try {
+            getResponse(rpc(member.clientUrl(), "").auth().status(AuthStatusRequest.getDefaultInstance(), timeout));
+            return true;
+        } catch (CallFailedException failure) {
+            return failure.is(EtcdError.USER_EMPTY);
+        }
+    }
+
+    /** Returns the version that a cluster without TLS speaks; nothing while it hasn't decided. */
+    Optional<String> clusterVersion(String contact) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + contact.replace("http://", "") + "/version"))
+                .timeout(timeout)
+                .build();
+        String body = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()
+                .send(request, BodyHandlers.ofString())
+                .body();
+        return Optional.of(Pattern.compile("\"etcdcluster\":\"([0-9.]+)\"").matcher(body))
+                .filter(Matcher::find)
+                .map(found -> found.group(1));
+    }
+
     private boolean knowsLeader(LocalMember member) throws InterruptedException {
         try {
             StatusResponse status = getResponse(status(member));
@@ -179,10 +220,10 @@ final class ClusterCalls implements AutoCloseable {
                 .findFirst();
     }
 
-    void add(String contact, LocalMember member, boolean isLearner) throws InterruptedException {
+    void addLearner(String contact, LocalMember member) throws InterruptedException {
         MemberAddRequest request = MemberAddRequest.newBuilder()
                 .addPeerURLs(member.peerUrl())
-                .setIsLearner(isLearner)
+                .setIsLearner(true)
                 .build();
         repeat("add " + member.name(), () -> rpc(contact).cluster().add(request, timeout), EtcdError.PEER_URL_EXISTS);
     }

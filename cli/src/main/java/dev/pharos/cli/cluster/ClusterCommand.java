@@ -2,13 +2,18 @@ package dev.pharos.cli.cluster;
 
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
+import dev.pharos.cli.backup.BackupCommands;
+import dev.pharos.cli.backup.NewCluster;
+import dev.pharos.cli.backup.archive.WorkFolder;
 import dev.pharos.cli.etcdutl.console.FileErrorText;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.CommonFlags;
+import dev.pharos.cli.runtime.Confirmation;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.kvstore.datadir.DataDir;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -41,7 +46,8 @@ public final class ClusterCommand implements Command {
             Creates a cluster, or starts the members that don't run
             A new cluster has COUNT members (3; at most 7), m1 and so on. They get the FLAGs at every start.""";
 
-    private static final Flag LEARNER = Flag.bool("learner", "the member doesn't vote until you promote it");
+    private static final Flag LEARNER =
+            Flag.bool("learner", "the member stays a learner, without a vote, until you promote it");
     private static final int MANY = Integer.MAX_VALUE;
 
     /** What a command does with its arguments. */
@@ -63,7 +69,9 @@ public final class ClusterCommand implements Command {
 
     /** Returns all commands, in the order of the help page. */
     public static List<Command> all() {
-        return Stream.concat(forProcesses(), forMembership()).toList();
+        return Stream.of(forProcesses(), forMembership(), forRecovery())
+                .flatMap(group -> group)
+                .toList();
     }
 
     private static Stream<Command> forProcesses() {
@@ -149,22 +157,45 @@ public final class ClusterCommand implements Command {
                         new CommandSyntax("replace", "NAME", "Removes a dead member, and adds a new one in its place"),
                         1,
                         1,
-                        (cluster, names) -> cluster.replace(names.get(0))),
+                        (cluster, names) -> cluster.replace(names.get(0))));
+    }
+
+    private static Stream<Command> forRecovery() {
+        return Stream.of(
                 new ClusterCommand(
                         new CommandSyntax(
                                 "restore",
-                                "FILE [COUNT]",
-                                "Starts the stopped cluster, or a new one, from a backup\n"
-                                        + "The former data is kept in DIR/removed."),
+                                "BACKUP [COUNT]",
+                                """
+                                Starts the stopped cluster, or a new one, from a backup
+                                BACKUP is the directory or s3://BUCKET/FOLDER of pharos backup, or a file of
+                                etcdctl snapshot save. The former data is kept in DIR/removed.""",
+                                BackupCommands.TO_MOMENT,
+                                BackupCommands.KEY_FILE,
+                                NewCluster.LEASE_WAIT),
                         1,
                         2,
                         ClusterOperations::restore),
                 new ClusterCommand(
                         new CommandSyntax(
-                                "alone", "NAME", "Goes on with one member, after the majority is lost for ever"),
-                        1,
-                        1,
-                        (cluster, names) -> cluster.alone(names.get(0))));
+                                "recover",
+                                "[NAME...]",
+                                """
+                                Goes on after the majority of the members is lost for ever; it shows the loss, and asks
+                                It compares the data of all members, or of these, and builds all members anew from
+                                the most complete. For a cluster on several machines, run it with --data-dir on a
+                                survivor's. See docs/operate/recovery.md.""",
+                                Flag.string(
+                                        "data-dir",
+                                        "",
+                                        "recover the stopped member in this directory, in place of DIR"),
+                                Flag.string("wal-dir", "", "that member's --wal-dir, if it has one"),
+                                NewCluster.LEASE_WAIT,
+                                Confirmation.DRY_RUN,
+                                Confirmation.YES),
+                        0,
+                        MANY,
+                        ClusterOperations::recover));
     }
 
     @Override
@@ -181,6 +212,10 @@ public final class ClusterCommand implements Command {
                     ("usage: pharos cluster " + syntax.path() + " " + syntax.arguments()).strip());
         }
         boolean isJson = CommonFlags.isJsonOutput(command.arguments());
+        if (syntax.path().equals("recover") && command.arguments().isSet("data-dir")) {
+            recoverInPlace(command);
+            return;
+        }
         String port = setting(command, "port");
         if (!port.matches("[1-9][0-9]{0,4}") || Integer.parseInt(port) >= 65_535) {
             throw ExitException.badArguments("--port must be from 1 to 65534, not " + port);
@@ -205,6 +240,24 @@ public final class ClusterCommand implements Command {
         }
     }
 
+    private static void recoverInPlace(RunningCommand command) {
+        if (!command.positional().isEmpty() || CommonFlags.isJsonOutput(command.arguments())) {
+            throw ExitException.badArguments("--data-dir takes neither names of members nor -o json");
+        }
+        DataDir dir = DataDir.at(
+                RawProcessArguments.path(command.arguments().string("data-dir")),
+                command.arguments().optionalString("wal-dir").map(RawProcessArguments::path));
+        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+            new QuorumRecovery(
+                            command,
+                            work,
+                            line -> command.out().line(ByteText.ofUnicode(line)).flush())
+                    .recoverInPlace(dir);
+        } catch (IOException failure) {
+            throw ExitException.error(FileErrorText.of(failure));
+        }
+    }
+
     /** Runs the action while no other command changes the cluster. */
     private void change(RunningCommand command, ClusterFolder folder, ClusterOperations cluster, List<String> arguments)
             throws IOException, InterruptedException {
@@ -216,6 +269,7 @@ public final class ClusterCommand implements Command {
                     throw new IllegalStateException("another command still changes the cluster in " + folder.root());
                 }
             }
+            folder.completeSuccession().forEach(command::printDiagnostic);
             action.run(cluster, arguments);
             if (!folder.isSecure() || Files.exists(folder.variables())) {
                 folder.saveVariables();

@@ -2,6 +2,8 @@ package dev.pharos.cli.cluster;
 
 import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.runtime.NewPassword;
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.internal.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +25,7 @@ final class ClusterFolder {
     static final String HOST = "127.0.0.1";
 
     private static final String REMOVED = "removed";
+    private static final String SUCCESSOR = ".successor";
     private static final String MEMBER_NAME = "pharos-member";
     private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3650);
 
@@ -144,8 +147,34 @@ final class ClusterFolder {
                 : "pharos-cluster";
     }
 
-    void saveToken(String token) throws IOException {
-        Files.writeString(root.resolve("token"), token + "\n");
+    /** Returns where the members of a cluster are built that is to succeed this one. */
+    Path draft() {
+        return root.resolve(".draft");
+    }
+
+    /** Commits the members of the draft. {@link #completeSuccession} puts them in place. */
+    void commitDraft(String token) throws IOException {
+        DurableFiles.replace(draft().resolve("token"), token + "\n");
+        DurableFiles.rename(draft(), root.resolve(SUCCESSOR));
+    }
+
+    /** Replaces the members by those of a committed draft, if there is one. Returns what there is to say about it. */
+    List<String> completeSuccession() throws IOException {
+        Path successor = root.resolve(SUCCESSOR);
+        List<String> news = new ArrayList<>();
+        for (LocalMember member : new ClusterFolder(successor).members()) {
+            Optional<LocalMember> former = find(member.name());
+            if (former.isPresent() && Files.exists(former.get().data())) {
+                news.add("what " + member.name() + " left is in " + putAway(former.get()));
+            }
+            DurableDirectories.remove(root.resolve(member.name()));
+            DurableFiles.rename(member.folder(), root.resolve(member.name()));
+        }
+        if (Files.exists(successor.resolve("token"))) {
+            DurableFiles.replace(root.resolve("token"), Files.readString(successor.resolve("token")));
+        }
+        DurableDirectories.remove(successor);
+        return news;
     }
 
     boolean isSecure() {

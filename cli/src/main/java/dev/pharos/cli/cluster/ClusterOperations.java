@@ -1,30 +1,29 @@
 package dev.pharos.cli.cluster;
 
 import dev.pharos.cli.arguments.ParsedArguments;
-import dev.pharos.cli.etcdutl.console.ToolContext;
-import dev.pharos.cli.etcdutl.console.ToolLog;
-import dev.pharos.cli.etcdutl.datadir.RestoreOptions;
-import dev.pharos.cli.etcdutl.datadir.SnapshotRestore;
+import dev.pharos.cli.backup.BackupReader;
+import dev.pharos.cli.backup.Moment;
+import dev.pharos.cli.backup.NewCluster;
+import dev.pharos.cli.backup.StoreImage;
+import dev.pharos.cli.backup.archive.WorkFolder;
 import dev.pharos.cli.runtime.CommonFlags;
-import dev.pharos.cli.runtime.ExitException;
-import dev.pharos.cli.runtime.RawProcessArguments;
+import dev.pharos.cli.runtime.Confirmation;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.kvstore.cluster.EtcdVersions;
+import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.kvstore.offline.StoppedMember;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -152,14 +151,25 @@ final class ClusterOperations implements AutoCloseable {
             throw new IllegalStateException(
                     "no cluster lists its members at " + contact + "; it must have neither TLS nor users");
         }
+        calls.clusterVersion(contact).flatMap(EtcdVersions::findJoinObstacle).ifPresent(obstacle -> {
+            throw new IllegalStateException("nothing was changed: " + obstacle);
+        });
         add(Optional.of(contact), words.subList(1, words.size()), arguments.isTrue("learner"));
     }
 
     private void add(Optional<String> contact, List<String> names, boolean isLearner)
             throws IOException, InterruptedException {
         String name = names.isEmpty() ? folder.unusedName() : names.get(0);
-        if (folder.find(name).isPresent()) {
+        Optional<LocalMember> known = folder.find(name);
+        if (known.isPresent()
+                && !known.get().isRunning()
+                && !Files.exists(known.get().data())) {
+            enter(contact.isPresent() ? contact.get() : calls.findContact(name), known.get(), isLearner);
+        } else if (known.isPresent()) {
             processes.start(named(List.of(name)));
+            if (!isLearner) {
+                promote(contact.isPresent() ? contact.get() : calls.findContact(name), name);
+            }
         } else if (folder.members().size() >= MAX_MEMBERS) {
             throw refusal("has " + MAX_MEMBERS + " members, which is the most");
         } else {
@@ -168,9 +178,11 @@ final class ClusterOperations implements AutoCloseable {
         }
     }
 
-    /** Adds a member to the cluster of the contact, and starts it. */
+    /**
+     * Adds a member to the cluster of the contact, and starts it. It is a learner until it has caught up, and is
+     * removed again if it doesn't get there, so it never costs the cluster its majority.
+     */
     private void enter(String contact, LocalMember member, boolean isLearner) throws IOException, InterruptedException {
-        // Afterwards, the cluster may lack a majority until the new member runs.
         List<String> cluster = new ArrayList<>(List.of(member.name() + "=" + member.peerUrl()));
         for (Member other : calls.members(contact)) {
             if (other.getPeerURLsList().contains(member.peerUrl())
@@ -186,21 +198,35 @@ final class ClusterOperations implements AutoCloseable {
             other.getPeerURLsList().forEach(url -> cluster.add(name + "=" + url));
         }
         say("adding " + member.name());
-        // Saved first, so that "start" can give the cluster its majority back if this command is interrupted.
+        // Saved first, so that this command can go on if it is interrupted.
         member.save("existing", String.join(",", cluster));
         try {
-            calls.add(contact, member, isLearner);
+            calls.addLearner(contact, member);
         } catch (IllegalStateException failure) {
             if (!(failure.getCause() instanceof CallOutcomeUnknownException)) {
                 DurableDirectories.remove(member.folder());
             }
             throw failure;
         }
-        processes.start(List.of(member));
+        try {
+            processes.start(List.of(member));
+            if (!isLearner) {
+                promote(contact, member.name());
+            }
+        } catch (IllegalStateException failure) {
+            say(member.name() + " could not join, so it is removed again: " + failure.getMessage());
+            leave(contact, member.name());
+            processes.kill(List.of(member));
+            putAway(member);
+            throw new IllegalStateException(member.name() + " could not join, and is no member", failure);
+        }
     }
 
     void promote(String name) throws IOException, InterruptedException {
-        String contact = calls.findContact("");
+        promote(calls.findContact(""), name);
+    }
+
+    private void promote(String contact, String name) throws IOException, InterruptedException {
         Member member = ClusterCalls.find(calls.members(contact), name, folder.find(name))
                 .orElseThrow(() -> refusal("has no member " + name));
         if (member.getIsLearner()) {
@@ -210,8 +236,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     /** Removes a member from the cluster, if it belongs to it. */
-    private void leave(String name) throws IOException, InterruptedException {
-        String contact = calls.findContact(name);
+    private void leave(String contact, String name) throws IOException, InterruptedException {
         List<Member> members = calls.members(contact);
         Optional<Member> member = ClusterCalls.find(members, name, folder.find(name));
         if (member.isPresent() && members.size() == 1) {
@@ -227,7 +252,7 @@ final class ClusterOperations implements AutoCloseable {
     }
 
     void remove(String name) throws IOException, InterruptedException {
-        leave(name);
+        leave(calls.findContact(name), name);
         Optional<LocalMember> member = folder.find(name);
         if (member.isPresent()) {
             // It ends by itself when it learns of its removal, unless it is frozen.
@@ -256,100 +281,83 @@ final class ClusterOperations implements AutoCloseable {
         }
         LocalMember member = folder.member(name);
         requireDead(member, "only a dead member is replaced (pharos cluster kill " + name + ")");
-        leave(name);
+        String contact = calls.findContact(name);
+        for (Member other : calls.members(contact)) {
+            if (other.getIsLearner()
+                    && !other.getPeerURLsList().contains(member.peerUrl())
+                    && folder.flags().stream().noneMatch(flag -> flag.contains("max-learners"))) {
+                throw refusal("has room for one learner, which the new member needs; promote or remove "
+                        + other.getName() + " first");
+            }
+        }
+        leave(contact, name);
         putAway(member);
         enter(calls.findContact(""), member, false);
     }
 
     void restore(List<String> words) throws IOException, InterruptedException {
-        Path backup = RawProcessArguments.path(ByteText.ofUnicode(words.get(0)));
-        if (!Files.isRegularFile(backup)) {
-            throw new IllegalStateException("there is no backup " + backup);
-        }
         int size = folder.members().size();
         int count = words.size() > 1 ? count(words.get(1)) : DEFAULT_MEMBERS;
-        if (size == 0) {
-            found(count);
-        } else if (words.size() > 1 && count != size) {
+        if (size > 0 && words.size() > 1 && count != size) {
             throw refusal("has " + size + " members; for another number, choose another folder with --dir");
         }
-        List<LocalMember> members = folder.members();
-        members.forEach(member -> requireDead(member, "stop all members first"));
-        // The new token keeps members with the old data from joining these.
-        String token = "pharos-restored-" + System.currentTimeMillis();
-        for (LocalMember member : members) {
-            say("restoring " + member.name());
-            restore(backup, member, initialCluster(members), token);
-        }
-        folder.saveToken(token);
-        for (LocalMember member : members) {
-            if (Files.exists(member.data())) {
-                putAway(member);
+        folder.members().forEach(member -> requireDead(member, "stop all members first (pharos cluster stop)"));
+        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+            StoreImage image =
+                    BackupReader.read(command, ByteText.ofUnicode(words.get(0)), Moment.of(command, "to"), work);
+            NewCluster cluster = NewCluster.of(image, command, work);
+            say("Restored " + cluster.keys() + " keys, as they were at " + image + ".");
+            if (size == 0) {
+                found(count);
             }
-            member.save("new", initialCluster(members));
-            Files.move(restored(member), member.data());
+            succeed(cluster);
         }
-        processes.start(members);
+    }
+
+    void recover(List<String> names) throws IOException, InterruptedException {
+        List<LocalMember> running =
+                folder.members().stream().filter(LocalMember::isRunning).toList();
+        if (calls.hasQuorum()) {
+            throw refusal("has a leader, and so its majority; for a dead member, use replace");
+        }
+        try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
+            QuorumRecovery recovery = new QuorumRecovery(command, work, this::say);
+            // The files of a member without a leader don't change, so they can be read while it runs.
+            StoppedMember survivor = recovery.compare(dataDirs(names));
+            if (arguments.isTrue(Confirmation.DRY_RUN.name())) {
+                return;
+            }
+            Confirmation.require(command, "Stop all members, and build them anew from that one?");
+            processes.stop(running);
+            succeed(recovery.rebuild(survivor));
+        }
+    }
+
+    private Map<String, DataDir> dataDirs(List<String> names) throws IOException {
+        Map<String, DataDir> dirs = new LinkedHashMap<>();
+        named(names).forEach(member -> dirs.put(member.name(), DataDir.at(member.data(), Optional.empty())));
+        return dirs;
+    }
+
+    /** Gives all members, which are stopped, the data of a new cluster, and starts them. */
+    private void succeed(NewCluster cluster) throws IOException, InterruptedException {
+        List<LocalMember> members = folder.members();
+        DurableDirectories.remove(folder.draft());
+        for (LocalMember member : members) {
+            LocalMember next = new LocalMember(
+                    folder.draft().resolve(member.name()), member.isSecure(), member.clientPort(), member.peerPort());
+            cluster.writeMember(
+                    next.data(), Optional.empty(), next.name(), initialCluster(members), command.progress());
+            next.save("new", initialCluster(members));
+        }
+        folder.commitDraft(cluster.token());
+        folder.completeSuccession().forEach(this::say);
+        say(cluster.consequences().stripTrailing());
+        processes.waitingLonger(cluster.leaseWait()).start(members);
         if (folder.isSecure()) {
             calls.enableAuth(members.get(0).clientUrl());
             // Fails if root has another password in the backup.
             calls.members(members.get(0).clientUrl());
-        }
-    }
-
-    private Path restored(LocalMember member) {
-        return folder.root().resolve(".restored." + member.name());
-    }
-
-    private void restore(Path backup, LocalMember member, String cluster, String token) throws IOException {
-        DurableDirectories.remove(restored(member));
-        RestoreOptions options = new RestoreOptions(
-                restored(member),
-                Optional.empty(),
-                member.name(),
-                cluster,
-                token,
-                member.peerUrl(),
-                RestoreOptions.HashCheck.REQUIRED,
-                new RestoreOptions.Numbers(0, 0));
-        try (PrintStream log = new PrintStream(
-                Files.newOutputStream(member.log(), StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                true,
-                StandardCharsets.ISO_8859_1)) {
-            SnapshotRestore.run(
-                    backup,
-                    options,
-                    new ToolContext(
-                            log, log, new ToolLog(log, Clock.system(ZoneId.systemDefault())), command.progress()));
-        } catch (ExitException failure) {
-            throw new IllegalStateException(
-                    "cannot restore " + backup + ", which must come from 'etcdctl snapshot save': " + failure.text(),
-                    failure);
-        }
-    }
-
-    void alone(String name) throws IOException, InterruptedException {
-        LocalMember survivor = folder.member(name);
-        List<LocalMember> others = folder.members().stream()
-                .filter(member -> !member.equals(survivor))
-                .toList();
-        others.forEach(other -> requireDead(
-                other, "that the majority is lost for ever must be true (pharos cluster kill " + other.name() + ")"));
-        ClusterCalls.Condition isAlone = () ->
-                survivor.isAwake() && calls.knownMembers(survivor.clientUrl()).size() == 1;
-        if (!isAlone.holds()) {
-            if (!Files.isDirectory(survivor.data())) {
-                throw new IllegalStateException(name + " has no data to go on with");
-            }
-            processes.stop(List.of(survivor));
-            processes.start(List.of(survivor), "--force-new-cluster");
-            if (!ClusterCalls.await(arguments.duration("wait"), isAlone)) {
-                throw new IllegalStateException(name + " is not alone; its log is " + survivor.log());
-            }
-        }
-        say(name + " is alone");
-        for (LocalMember other : others) {
-            putAway(other);
         }
     }
 

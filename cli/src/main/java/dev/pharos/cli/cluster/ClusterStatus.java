@@ -6,9 +6,11 @@ import com.google.gson.JsonObject;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +29,9 @@ final class ClusterStatus {
 
     static ClusterStatus of(List<LocalMember> members, ClusterCalls calls) throws InterruptedException {
         Map<LocalMember, CompletableFuture<StatusResponse>> answers = new LinkedHashMap<>();
-        members.stream().filter(LocalMember::isAwake).forEach(member -> answers.put(member, calls.status(member)));
+        members.stream()
+                .filter(member -> member.isAwake() && !waitsForLeases(member))
+                .forEach(member -> answers.put(member, calls.status(member)));
         List<Member> listed = new ArrayList<>();
         for (LocalMember member : answers.keySet()) {
             if (listed.isEmpty()) {
@@ -46,6 +50,8 @@ final class ClusterStatus {
             CompletableFuture<StatusResponse> answer = answers.get(member);
             if (answer != null) {
                 describe(answer, row);
+            } else if (member.isAwake()) {
+                row.addProperty("health", "waits until the leases of the former cluster have ended");
             }
         }
         for (Member other : listed) {
@@ -53,6 +59,10 @@ final class ClusterStatus {
                     .addProperty("id", Long.toHexString(other.getID()));
         }
         return status;
+    }
+
+    private static boolean waitsForLeases(LocalMember member) {
+        return Files.exists(DataDir.at(member.data(), Optional.empty()).leaseWait());
     }
 
     private JsonObject addRow(String name, String peers, String health) {

@@ -33,6 +33,11 @@ final class MemberProcesses {
         this.out = out;
     }
 
+    /** Returns the same processes, for members that wait on purpose before they serve. */
+    MemberProcesses waitingLonger(Duration more) {
+        return new MemberProcesses(folder, calls, environment, wait.plus(more), out);
+    }
+
     /** Starts those that don't run, all at once because they may need each other, and waits until they serve. */
     void start(List<LocalMember> members, String... ownFlags) throws IOException, InterruptedException {
         List<String> flags = folder.flags();

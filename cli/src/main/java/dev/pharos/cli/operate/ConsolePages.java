@@ -17,16 +17,16 @@ import java.util.List;
 import java.util.Map;
 
 /** Fetches the data of the console's pages from a member. */
-record ConsolePages(Client client, Duration callTimeout) {
+public record ConsolePages(Client client, Duration callTimeout) {
     /** A member waits this long for others that hang. */
     private static final Duration SERVER_WAIT = Duration.ofSeconds(5);
 
-    ConsolePages(ServicesContext context) {
+    public ConsolePages(ServicesContext context) {
         this(context.client(), context.timeout());
     }
 
     /** @throws ExitException if the server isn't a member of Pharos, or the page is for the role root */
-    JsonObject get(String page, Map<String, String> parameters) throws InterruptedException {
+    public JsonObject get(String page, Map<String, String> parameters) throws InterruptedException {
         Duration timeout = callTimeout.plus(SERVER_WAIT);
         RenderRequest request = RenderRequest.newBuilder()
                 .setPage(page)
@@ -71,7 +71,7 @@ record ConsolePages(Client client, Duration callTimeout) {
         return json.has(name) ? printable(json.get(name).getAsString()) : "";
     }
 
-    static String printable(String text) {
+    public static String printable(String text) {
         return text.replaceAll("\\p{C}", "?");
     }
 }

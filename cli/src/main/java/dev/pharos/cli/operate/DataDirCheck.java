@@ -11,7 +11,7 @@ import dev.pharos.kvstore.datadir.DataDirContent;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
-import dev.pharos.raft.storage.recovery.WalRecovery;
+import dev.pharos.raft.storage.recovery.LogContent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
 
     private static final Remedy REPLACE = new Remedy(
             "Keep a copy of the directory. If other members run, see “Replace a dead member” in"
-                    + " docs/operate/operations.md; only if there is none, “Backup and restore”. To find out:",
+                    + " docs/operate/operations.md; only if there is none, see recovery.md there. To find out:",
             "etcdctl member list -w table");
 
     void run(ProgressLine progress) {
@@ -75,11 +75,11 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
                             REPLACE.command()));
         } else if (content instanceof DataDirContent.Broken broken) {
             diagnosis.add("data-damaged", true, "The member can't start", broken.reason(), REPLACE);
-        } else if (content instanceof DataDirContent.OfEtcd ofEtcd) {
-            diagnosis.add("data-of-etcd", true, "This directory is etcd's", "", new Remedy(ofEtcd.advice(), ""));
+        } else if (content instanceof DataDirContent.OfEtcd) {
+            diagnosis.skipped.add("the data: it is etcd's, and a member takes it over when it starts");
         } else if (content instanceof DataDirContent.Ours) {
             progress.show("reading the log");
-            WalRecovery.Extent log = dir.verifyLog();
+            LogContent log = dir.readLog();
             diagnosis.checked.add("the log");
             progress.show("reading the store");
             Backend.readVerified(dir.store(), rows -> {
@@ -91,17 +91,19 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
         }
     }
 
-    private void checkStore(AppliedStateReader store, WalRecovery.Extent log) {
+    private void checkStore(AppliedStateReader store, LogContent log) {
         long applied = store.applied().applied().index();
         diagnosis.checked.add("the store");
-        if (applied > log.lastIndex()
-                || (applied < log.snapshotIndex() && !dir.hasReceivedSnapshot(log.snapshotIndex()))) {
+        if (applied > log.last().index()
+                || (applied < log.snapshot().at().index()
+                        && !dir.hasReceivedSnapshot(log.snapshot().at().index()))) {
             diagnosis.add(
                     "data-damaged",
                     true,
                     "The store and the log don't fit together",
-                    "the store is at entry " + applied + ", and the log goes from " + log.snapshotIndex() + " to "
-                            + log.lastIndex() + "; one of them may come from an older copy",
+                    "the store is at entry " + applied + ", and the log goes from "
+                            + log.snapshot().at().index() + " to " + log.last().index()
+                            + "; one of them may come from an older copy",
                     REPLACE);
         }
         for (Alarm alarm : store.alarms()) {

@@ -128,7 +128,7 @@ public final class DoctorCommand implements Command {
                     reasons.isEmpty() ? failure.description() : reasons,
                     new Remedy(
                             "Start the members that are down. If most are lost for good, see “Lost quorum” in"
-                                    + " docs/operate/operations.md. If one doesn't start, check its log and its files:",
+                                    + " docs/operate/recovery.md. If one doesn't start, check its log and its files:",
                             "pharos doctor --data-dir /var/lib/pharos   # on its machine"));
         }
     }

@@ -1,7 +1,10 @@
 package dev.pharos.cli.runtime;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Lets a command react to SIGINT and SIGTERM. A shutdown hook records the signal, and delays the end of the JVM until
@@ -27,6 +30,16 @@ public final class ShutdownSignals {
 
     public boolean isReceived() {
         return received.isDone();
+    }
+
+    /** Waits for a signal, but no longer than this. Returns whether there was one. */
+    public boolean await(Duration time) throws InterruptedException {
+        try {
+            received.get(time.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException none) {
+            return false;
+        }
     }
 
     /** Waits for the response or a signal. */

@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EtcdutlTranscriptTest {
     private static final Path TRANSCRIPTS = Path.of("src/test/resources/etcdutl");
     private static final Path ORIGINAL_TOOL = Path.of(System.getProperty("pharos.etcdutl", "/usr/bin/etcdutl"));
-    /** A line in the list of commands that release 3.6 doesn't have. */
-    private static final String ONLY_HERE = "(?m)^(! )?  backup  .*\\n";
+    /** Lines that release 3.6 doesn't have: one in the list of commands, and a warning. */
+    private static final String ONLY_HERE = "(?m)^((! )?  backup  |! warn revisions go back).*\\n";
 
     private static final boolean REWRITE = Boolean.getBoolean("pharos.transcripts.rewrite");
 

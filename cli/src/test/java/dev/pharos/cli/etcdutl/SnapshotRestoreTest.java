@@ -64,7 +64,8 @@ class SnapshotRestoreTest {
         EtcdutlRun run = member.restore(saved.snapshot(), data, member.initialCluster(), more);
         assertThat(run.status()).as(run.err()).isZero();
         assertThat(run.out()).isEmpty();
-        assertThat(run.err().lines()).hasSize(4);
+        assertThat(run.err().lines().filter(line -> line.contains("\tinfo\t"))).hasSize(4);
+        assertThat(run.err()).contains("fencing tokens repeat");
         assertThat(data).isDirectoryContaining("glob:**/member");
     }
 

@@ -134,7 +134,7 @@ class ClusterCommandTest {
                 assertThat(ended.out()).as(line).isEmpty();
             }
             Path none = folder.resolve("none");
-            for (String line : List.of("status", "stop", "kill m1", "add", "alone m1")) {
+            for (String line : List.of("status", "stop", "kill m1", "add", "recover")) {
                 Ended ended = shell.run(("--dir " + none + " " + line).split(" "));
                 assertThat(ended.exitCode()).as(line).isEqualTo(1);
                 assertThat(ended.err()).as(line).startsWith("Error: there is no cluster in " + none);
@@ -156,6 +156,21 @@ class ClusterCommandTest {
             assertThat(done(shell.shell("trap 'kill $! 2>/dev/null || true' EXIT\n" + lines))
                             .out())
                     .contains("m3 serves", "draining", "m3 is stopped");
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void a_failed_join_is_undone_and_a_recovery_knows_the_members_that_only_the_log_has() throws Exception {
+        try (ClusterShell shell = ClusterShell.in(folder)) {
+            done(shell.run("start", "1"));
+            Path flags = Files.writeString(shell.cluster().resolve("flags"), "--no-such-flag");
+            assertThat(shell.run("add").err()).contains("m2 could not join, and is no member");
+            assertThat(shell.status()).hasSize(1);
+            Files.writeString(flags, "");
+            done(shell.run("add", "m3"));
+            done(shell.run("kill", "m1", "m3"));
+            assertThat(done(shell.run("recover", "--dry-run", "m1")).out()).contains("What only m3 had is lost");
         }
     }
 

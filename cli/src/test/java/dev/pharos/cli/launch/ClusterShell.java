@@ -6,6 +6,7 @@ import dev.pharos.cli.PharosMain;
 import dev.pharos.cli.PharosProgram;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.cli.runtime.ProcessContext;
+import dev.pharos.client.Client;
 import dev.pharos.testkit.jvm.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +53,7 @@ final class ClusterShell implements AutoCloseable {
         environment.put("PHAROS_CLUSTER_DIR", cluster().toString());
         environment.put("PHAROS_CLUSTER_PORT", Integer.toString(freeBase()));
         environment.put("ETCDCTL_API", "3");
+        environment.put("HOME", root.toString());
     }
 
     /** @param startsMember the lines of a shell that stand in for the server */
@@ -58,7 +61,9 @@ final class ClusterShell implements AutoCloseable {
         Files.createDirectories(root.resolve("scratch"));
         Launcher.program(
                 root.resolve("bin/pharos"),
-                "case $1 in cluster | services) " + exec(TestJvm.command(PharosMain.class.getName())) + ";; esac\n"
+                "case $1 in cluster | services | backup | restore | undo) "
+                        + exec(TestJvm.command(PharosMain.class.getName()))
+                        + ";;\nagent) shift; " + exec(TestJvm.command("dev.pharos.agent.AgentMain")) + ";; esac\n"
                         + startsMember);
         return new ClusterShell(root);
     }
@@ -119,6 +124,26 @@ final class ClusterShell implements AutoCloseable {
     Ended shell(String lines) throws IOException, InterruptedException {
 
         return Launcher.run(Path.of("/bin/bash"), root, environment, "-e", "-o", "pipefail", "-c", lines);
+    }
+
+    /** Starts a client of the cluster, which logs to {@code NAME/log} and ends with this shell at the latest. */
+    ProcessHandle background(String name, String command) throws IOException, InterruptedException {
+        shell(". pharos-cluster/env; mkdir -p %1$s; %2$s >>%1$s/log 2>&1 & echo $! >%1$s/pid".formatted(name, command));
+        return ProcessHandle.of(Long.parseLong(
+                        Files.readString(root.resolve(name + "/pid")).strip()))
+                .orElseThrow();
+    }
+
+    /** Connects as the cluster's file {@code env} says. */
+    Client connect() {
+        try (Stream<String> lines = Files.lines(cluster().resolve("env"))) {
+            return Client.builder()
+                    .environment(lines.map(line -> line.replace("export ", "").split("=", 2))
+                            .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1])))
+                    .build();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     /** Returns the rows of the status table, without its header. */
@@ -197,7 +222,7 @@ final class ClusterShell implements AutoCloseable {
         try (Stream<Path> files = Files.walk(root, 4)) {
             List<ProcessHandle> left = new ArrayList<>();
             for (Path file : files.filter(each -> each.endsWith("pid")).toList()) {
-                long pid = Long.parseLong(Files.readString(file).replaceFirst(" .*\\s*", ""));
+                long pid = Long.parseLong(Files.readString(file).strip().replaceFirst(" .*", ""));
                 ProcessHandle.of(pid).filter(this::isOurs).ifPresent(left::add);
             }
             left.forEach(ProcessHandle::destroyForcibly);
@@ -209,8 +234,10 @@ final class ClusterShell implements AutoCloseable {
 
     private boolean isOurs(ProcessHandle process) {
         try {
-            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
-                    .contains(root.toString());
+            return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd"))
+                            .startsWith(root)
+                    || Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
+                            .contains(root.toString());
         } catch (IOException gone) {
             return false;
         }

@@ -7,11 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the shell commands of one section of {@code docs/operate/operations.md}, as one text for each indented block.
+ * Reads the shell commands of one section of the operators' guides, as one text for each indented block.
  */
 final class Runbook {
-    private static final Path DOCUMENT =
-            Path.of("..", "docs", "operate", "operations.md").toAbsolutePath().normalize();
+    private static final Path FOLDER = Path.of("..", "docs", "operate");
     private static final String INDENT = "    ";
 
     private Runbook() {}
@@ -20,7 +19,11 @@ final class Runbook {
         List<String> blocks = new ArrayList<>();
         StringBuilder block = new StringBuilder();
         boolean isInside = false;
-        for (String line : Files.readAllLines(DOCUMENT)) {
+        List<String> lines = new ArrayList<>();
+        for (String page : List.of("operations.md", "backup.md", "recovery.md")) {
+            lines.addAll(Files.readAllLines(FOLDER.resolve(page)));
+        }
+        for (String line : lines) {
             if (line.startsWith("#")) {
                 isInside = line.replaceFirst("^#+ ", "").equals(heading);
             } else if (isInside && line.startsWith(INDENT)) {
@@ -33,7 +36,7 @@ final class Runbook {
             }
         }
         if (blocks.isEmpty()) {
-            throw new IOException("no lines for the shell below '" + heading + "' in " + DOCUMENT);
+            throw new IOException("no lines for the shell below '" + heading + "' in " + FOLDER);
         }
         return blocks;
     }

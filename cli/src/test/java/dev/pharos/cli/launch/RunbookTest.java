@@ -117,39 +117,6 @@ class RunbookTest {
     }
 
     @Test
-    void restore_a_cluster() throws Exception {
-        assumeEtcdctlInstalled();
-        try (ClusterShell shell = ClusterShell.in(folder)) {
-            follow(shell, "bin/pharos cluster start 3");
-            fill(shell, "m2");
-            follow(shell, Runbook.cluster("Restore a cluster"));
-            assertHealthy(shell, "m1", "m2", "m3");
-            for (String name : List.of("m1", "m2", "m3")) {
-                assertFilled(shell, name);
-            }
-        }
-    }
-
-    @Test
-    void lost_quorum() throws Exception {
-        try (ClusterShell shell = ClusterShell.in(folder)) {
-            follow(shell, "bin/pharos cluster start 3");
-            fill(shell, "m3");
-            String id = shell.row("m1").id();
-            assertThat(shell.run("alone", "m1").err()).contains("must be true");
-            follow(shell, "bin/pharos cluster kill m2 m3");
-            DurableDirectories.remove(shell.cluster().resolve("m2/data"));
-            DurableDirectories.remove(shell.cluster().resolve("m3/data"));
-            follow(shell, Runbook.cluster("Lost quorum"));
-            assertHealthy(shell, "m1", "m4", "m5");
-            assertThat(shell.row("m1").id()).isEqualTo(id);
-            for (String name : List.of("m1", "m4", "m5")) {
-                assertFilled(shell, name);
-            }
-        }
-    }
-
-    @Test
     void disk_full() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             follow(shell, "bin/pharos cluster start 3");

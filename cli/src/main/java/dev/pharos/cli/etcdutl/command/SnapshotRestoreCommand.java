@@ -4,6 +4,7 @@ import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.etcdutl.console.ToolContext;
+import dev.pharos.cli.etcdutl.console.ToolLog;
 import dev.pharos.cli.etcdutl.datadir.RestoreOptions;
 import dev.pharos.cli.etcdutl.datadir.RestoreOptions.HashCheck;
 import dev.pharos.cli.etcdutl.datadir.SnapshotRestore;
@@ -81,5 +82,14 @@ final class SnapshotRestoreCommand implements EtcdutlCommand {
                 arguments.isTrue(SKIP_HASH_CHECK) ? HashCheck.SKIPPED : HashCheck.REQUIRED,
                 new RestoreOptions.Numbers(bump, arguments.unsigned(MAP_SIZE)));
         SnapshotRestore.run(ToolContext.path(arguments.positional().get(0)), options, context);
+        if (bump == 0) {
+            context.log()
+                    .warn(
+                            "snapshot/restore",
+                            "revisions go back to those of the snapshot: fencing tokens repeat, and running"
+                                    + " watches miss"
+                                    + " changes; `pharos restore` prevents that",
+                            new ToolLog.Fields());
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.cli.etcdutl.datadir;
 import dev.pharos.cli.output.ProgressLine;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.text.GoStrings;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.wire.internal.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -146,7 +147,7 @@ public final class DataDirCopy {
         Path member = to.unfinishedMember();
         Map<Path, Long> sizes = sizes();
         totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
-        UnfinishedFiles.create(member);
+        DurableDirectories.createPrivate(member);
         try {
             for (String name : UnfinishedFiles.names(from.member())) {
                 if (!name.equals(WAL)) {
@@ -192,7 +193,7 @@ public final class DataDirCopy {
     /** Follows symbolic links, with which a log is often put on a disk of its own. */
     private void copy(Path source, Path target) throws IOException {
         if (Files.isDirectory(source)) {
-            UnfinishedFiles.create(target);
+            DurableDirectories.createPrivate(target);
             for (String name : UnfinishedFiles.names(source)) {
                 copy(source.resolve(name), target.resolve(name));
             }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Reads database files of etcd (bbolt), with the error messages of {@code etcdutl}. */
-final class DatabaseFileReader {
+public final class DatabaseFileReader {
     private static final String INTEGRITY = "snapshot file integrity check failed. 1 errors found. ";
 
     private DatabaseFileReader() {}
@@ -63,7 +63,7 @@ final class DatabaseFileReader {
     }
 
     /** All rows of a bucket, which must be small; empty if there is no such bucket. */
-    static Map<String, byte[]> rows(BoltDatabase db, String bucket) {
+    public static Map<String, byte[]> rows(BoltDatabase db, String bucket) {
         Map<String, byte[]> rows = new TreeMap<>();
         StoredBucket stored = db.bucket(bucket).orElse(null);
         if (stored != null) {

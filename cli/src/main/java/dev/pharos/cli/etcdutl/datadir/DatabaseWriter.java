@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Set;
 
 /** Writes buckets into a new database file, which has no free pages. */
-final class DatabaseWriter {
+public final class DatabaseWriter {
     private DatabaseWriter() {}
 
     /** Creates the file, readable by its owner only, syncs it and returns its size in bytes. */
-    static long write(List<BucketRows> buckets, Path file, ProgressLine progress) throws IOException {
+    public static long write(List<BucketRows> buckets, Path file, ProgressLine progress) throws IOException {
         BoltDatabaseWriter plan = BoltDatabaseWriter.of(buckets);
         try (FileChannel channel = FileChannel.open(
                         file,

@@ -9,6 +9,7 @@ import dev.pharos.cli.text.GoStrings;
 import dev.pharos.kvstore.bbolt.BoltDatabase;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.kvstore.cluster.ClusterMember;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.value.Bytes;
@@ -115,7 +116,7 @@ public final class SnapshotRestore {
 
     private void write(RestoredCluster cluster) throws IOException {
         Path snapshots = unfinishedMember().resolve("snap");
-        UnfinishedFiles.create(snapshots);
+        DurableDirectories.createPrivate(snapshots);
         DatabaseFileReader.read(snapshot, db -> {
             writeDatabase(db, cluster, snapshots.resolve("db"));
             return cluster;

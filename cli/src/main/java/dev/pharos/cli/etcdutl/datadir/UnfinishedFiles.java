@@ -7,7 +7,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,12 +28,6 @@ final class UnfinishedFiles {
             return true;
         }
         return Files.isDirectory(directory) && names(directory).stream().allMatch(name -> name.endsWith(UNFINISHED));
-    }
-
-    /** Creates a directory and its parents, with access for the owner only. */
-    static void create(Path directory) throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /** The names in a directory; empty if it is missing. */

@@ -1,0 +1,75 @@
+package dev.pharos.cli.backup;
+
+import dev.pharos.cli.services.ServicesContext;
+import dev.pharos.client.internal.Futures;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+
+/**
+ * The pairs of a range at one revision of a cluster, in order. Each iteration reads them anew, in pages, and blocks.
+ */
+record KeyPages(ServicesContext cluster, KeyRange range, long revision) implements Iterable<KeyValue> {
+    private static final int PAGE_KEYS = 500;
+
+    /** Returns the cluster's present revision, and its ID. The user must be allowed to read the range. */
+    static ResponseHeader present(ServicesContext cluster, KeyRange range) {
+        return new KeyPages(cluster, range, 0).read(range.key(), 1).getHeader();
+    }
+
+    Optional<Iterable<KeyValue>> unlessCompacted() {
+        try {
+            RangeResponse unused = read(range.key(), 1);
+            return Optional.of(this);
+        } catch (CallFailedException failure) {
+            if (failure.is(EtcdError.COMPACTED)) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    private RangeResponse read(Bytes from, int limit) {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(from.toByteString())
+                .setRangeEnd(range.rangeEnd().toByteString())
+                .setRevision(revision)
+                .setLimit(limit)
+                .build();
+        return Futures.await(cluster.client().rpc().kv().range(request, cluster.timeout()));
+    }
+
+    @Override
+    public Iterator<KeyValue> iterator() {
+        return new Iterator<>() {
+            private RangeResponse page = read(range.key(), PAGE_KEYS);
+            private int next;
+
+            @Override
+            public boolean hasNext() {
+                if (next == page.getKvsCount() && page.getMore()) {
+                    page = read(
+                            Bytes.fromByteString(page.getKvs(next - 1).getKey()).successor(), PAGE_KEYS);
+                    next = 0;
+                }
+                return next < page.getKvsCount();
+            }
+
+            @Override
+            public KeyValue next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return page.getKvs(next++);
+            }
+        };
+    }
+}

@@ -1,0 +1,374 @@
+package dev.pharos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonParser;
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Operation;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.kvstore.datadir.DataDir;
+import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pharos backup}, {@code restore} and {@code cluster recover --data-dir}, with servers on what they build. */
+@Timeout(120)
+final class BackupRestoreTest {
+    @TempDir
+    private Path folder;
+
+    private OperatedCluster cluster;
+    private Client client;
+    private Path backup;
+    private int restores;
+
+    @BeforeEach
+    void start() throws InterruptedException {
+        cluster = new OperatedCluster(folder.resolve("cluster"), 1);
+        client = cluster.connect("", 1);
+        backup = folder.resolve("backup");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void backUp(String flags) throws InterruptedException {
+        cluster.succeed(("backup --once --to " + backup + " " + flags).strip());
+    }
+
+    private JsonArray list() throws InterruptedException {
+        return JsonParser.parseString(cluster.succeed("backup list -o json --from " + backup))
+                .getAsJsonArray();
+    }
+
+    private long put(String key, String value) {
+        return client.kv().put(key, value).revision();
+    }
+
+    private ProgramResult tryRestore(String flags) throws InterruptedException {
+        return cluster.run(("restore --lease-wait 0s --from " + backup + " --data-dir "
+                        + folder.resolve("restored" + ++restores) + " " + flags)
+                .strip());
+    }
+
+    private LocalCluster restore(String flags) throws InterruptedException {
+        ProgramResult result = tryRestore(flags);
+        assertThat(result.status()).as(result.err()).isZero();
+        return LocalCluster.start(folder.resolve("restored" + restores));
+    }
+
+    private String refuse(String flags) throws InterruptedException {
+        ProgramResult result = tryRestore(flags);
+        assertThat(result.status()).as(result.out()).isEqualTo(1);
+        assertThat(folder.resolve("restored" + restores)).doesNotExist();
+        return result.err();
+    }
+
+    private static List<KeyValue> keysOf(LocalCluster restored) {
+        try (Client reader = Client.connect(restored.endpoint())) {
+            return reader.kv().get(Get.prefix("")).keyValues();
+        }
+    }
+
+    private List<Path> files(String kind) throws IOException {
+        try (Stream<Path> all = Files.walk(backup.resolve(kind))) {
+            return all.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private static void damage(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length * 2 / 3] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void a_restore_to_any_revision_has_its_keys_and_begins_ahead_of_all_earlier_clusters() throws Exception {
+        Random random = new Random(1);
+        List<Long> revisions = new ArrayList<>();
+        for (int step = 0; step < 60; step++) {
+            String key = "k" + random.nextInt(12);
+            // The long values make the pages end within revisions.
+            String value = Integer.toString(step).repeat(step % 10 == 0 ? 200_000 : 1);
+            Operation other = step % 4 == 0 ? Delete.prefix("k1") : Put.of("twin" + step % 3, value);
+            revisions.add(client.kv()
+                    .commit(Txn.of(Put.of("x" + key, value), Put.of("y" + key, value), other))
+                    .revision());
+            put(key, value);
+            if (step == 10 || step == 59) {
+                backUp("");
+            }
+        }
+        long former = put("lost", "after the backup");
+        for (int step : List.of(3, 31, 31, 59)) {
+            try (LocalCluster restored = restore("--to " + revisions.get(step));
+                    Client reader = Client.connect(restored.endpoint())) {
+                assertThat(keysOf(restored))
+                        .isEqualTo(client.kv()
+                                .get(Get.prefix("").atRevision(revisions.get(step)))
+                                .keyValues());
+                long before = former;
+                assertThatThrownBy(() -> reader.kv().get(Get.prefix("").atRevision(before)))
+                        .hasMessageContaining("compacted");
+                former = reader.kv().put("token", "").revision();
+                assertThat(former).isGreaterThan(before);
+            }
+        }
+        assertThat(cluster.succeed("backup verify --from " + backup)).contains("The cluster had the same");
+        assertThat(refuse("--to " + (revisions.get(59) + 2))).contains("use --to " + (revisions.get(59) + 1));
+    }
+
+    @Test
+    void users_are_those_of_the_revision_and_a_time_has_no_later_write() throws Exception {
+        backUp("");
+        long open = put("a", "1");
+        put("a", "2");
+        cluster.withUsers();
+        client = cluster.connect("root", 1);
+        long secured = put("a", "3");
+        backUp("");
+        String time = list().get(0).getAsJsonObject().get("to").getAsString();
+        put("a", "4");
+        backUp("");
+        try (LocalCluster restored = restore("--to " + open)) {
+            assertThat(keysOf(restored)).hasSize(1);
+        }
+        try (LocalCluster restored = restore("--to " + time);
+                Client root = Client.builder()
+                        .endpoints(List.of(restored.endpoint()))
+                        .credentials(new Credentials.UserPassword("root", "root-secret"))
+                        .build()) {
+            assertThatThrownBy(() -> keysOf(restored)).hasMessageContaining("user name is empty");
+            assertThat(root.kv().get("a").orElseThrow().modRevision()).isEqualTo(secured);
+        }
+        assertThat(cluster.runAs("", "backup --once --to " + folder.resolve("stolen"))
+                        .err())
+                .contains("user");
+        assertThat(folder.resolve("stolen")).doesNotExist();
+    }
+
+    @Test
+    void no_lease_goes_on_and_the_member_waits_for_the_holders_once() throws Exception {
+        backUp("");
+        long brief = client.leases().grant(Duration.ofSeconds(2));
+        long lasting = client.leases().grant(Duration.ofHours(1));
+        client.kv()
+                .commit(Txn.of(
+                        Put.of("brief", "").withLease(brief),
+                        Put.of("lasting", "").withLease(lasting)));
+        backUp("");
+        Path dir = folder.resolve("restored");
+        // Longer than the TTL that stands in for that of the brief lease, if it has expired by now.
+        cluster.succeed("restore --lease-wait 61s --from " + backup + " --data-dir " + dir);
+        Path wait = DataDir.at(dir, Optional.empty()).leaseWait();
+        assertThat(wait).hasContent("61000");
+        Files.writeString(wait, "1500");
+        long start = System.nanoTime();
+        try (LocalCluster restored = LocalCluster.start(dir);
+                Client reader = Client.connect(restored.endpoint())) {
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(1500));
+            assertThat(wait).doesNotExist();
+            KeyValue kept = keysOf(restored).get(0);
+            assertThat(keysOf(restored)).extracting(pair -> pair.key().toUtf8()).containsExactly("lasting");
+            assertThat(reader.leases().list()).containsExactly(kept.lease()).doesNotContain(lasting);
+            assertThat(reader.leases().find(kept.lease()).orElseThrow().ttl()).isEqualTo(Duration.ofHours(1));
+        }
+    }
+
+    @Test
+    void a_missing_damaged_or_foreign_piece_names_the_latest_moment() throws Exception {
+        backUp("");
+        long sound = put("a", "1");
+        backUp("");
+        put("a", "2");
+        backUp("");
+        Path middle = files("changes").get(files("changes").size() - 1);
+        put("a", "3");
+        backUp("");
+        Path last = files("changes").get(files("changes").size() - 1);
+        byte[] original = Files.readAllBytes(middle);
+
+        damage(middle);
+        assertThat(refuse("")).contains(middle.getFileName().toString(), "damaged", "use --to " + sound);
+        Files.copy(last, middle, StandardCopyOption.REPLACE_EXISTING);
+        assertThat(refuse("")).contains("from another backup", "use --to " + sound);
+        Files.delete(middle);
+        assertThat(refuse("")).contains("are missing", "use --to " + sound);
+        assertThat(tryRestore("--to " + sound).status()).isZero();
+        assertThat(list().get(0).getAsJsonObject().get("lastRevision").getAsLong())
+                .isEqualTo(sound);
+
+        Files.write(middle, original);
+        Files.delete(last);
+        assertThat(refuse(""))
+                .contains(last.getFileName() + ", or the snapshot before it, is missing", "use --to " + (sound + 1));
+        Files.delete(backup.resolve("latest"));
+        assertThat(refuse("")).contains("latest is missing", "use --to " + (sound + 1));
+        damage(files("snapshots").get(0));
+        assertThat(refuse("--to " + sound)).contains("No snapshot before it can be read");
+        backUp("--snapshot-now");
+        assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (sound + 2));
+    }
+
+    @Test
+    void a_backup_with_a_gap_starts_again_and_one_with_a_foreign_snapshot_is_refused() throws Exception {
+        for (int number = 0; number < 3; number++) {
+            put("a", "1");
+            backUp("");
+        }
+        Files.delete(files("changes").get(files("changes").size() - 2));
+        assertThat(cluster.run("backup --once --to " + backup).err()).contains("starting again with a snapshot");
+        assertThat(list()).hasSize(2);
+
+        Path own = backup;
+        backup = folder.resolve("other");
+        backUp("");
+        DurableDirectories.copyFiles(backup.resolve("snapshots"), own.resolve("snapshots"));
+        backup = own;
+        assertThat(refuse("")).contains("snapshots of several backups");
+    }
+
+    @Test
+    void a_time_before_a_large_import_has_none_of_it() throws Exception {
+        backUp("");
+        put("early", "");
+        Await.until(() -> cluster.run("undo --prefix early --to 1ms").out().contains("are as they were"));
+        Instant time = Instant.now();
+        Await.until(() -> Instant.now().isAfter(time.plusMillis(2)));
+        // Without the 4 MiB, the file would go on with the next page.
+        IntStream.range(0, 7).forEach(number -> put("late" + number, "x".repeat(1_200_000)));
+        backUp("");
+        assertThat(cluster.succeed("backup verify --from " + backup + " --to " + time))
+                .contains(": 1 keys");
+    }
+
+    @Test
+    void users_that_changed_at_an_unknown_revision_are_reported() throws Exception {
+        backUp("");
+        cluster.addUser("newcomer", "a");
+        long revision = put("a", "1");
+        cluster.member(1).stop();
+        cluster.member(1).start();
+        put("a", "2");
+        backUp("");
+        assertThat(tryRestore("--to " + revision).err()).contains("users or roles changed at an unknown moment");
+        assertThat(tryRestore("").err()).isEmpty();
+    }
+
+    @Test
+    void an_encrypted_backup_needs_its_key() throws Exception {
+        String key = "--encryption-key-file " + Files.writeString(folder.resolve("key"), "0123456789".repeat(4));
+        String other = "--encryption-key-file " + Files.writeString(folder.resolve("other"), "x".repeat(40));
+        backUp(key);
+        put("a", "secret");
+        backUp(key);
+        assertThat(cluster.succeed("backup verify --from " + backup + " " + key))
+                .contains("1 keys");
+        assertThat(refuse("")).contains("is encrypted; give its key");
+        assertThat(refuse(other)).contains("another key");
+        assertThat(cluster.run("backup --once --to " + backup).err()).contains("cannot continue");
+        damage(files("changes").get(files("changes").size() - 1));
+        assertThat(refuse(key)).contains("damaged");
+    }
+
+    @Test
+    void a_compaction_begins_a_new_series_and_old_ones_are_deleted() throws Exception {
+        long first = put("a", "1");
+        backUp("");
+        long skipped = put("a", "2");
+        client.kv().compact(put("a", "3"));
+        backUp("");
+        assertThat(cluster.succeed("backup list --from " + backup).lines()).hasSize(3);
+        assertThat(refuse("--to " + skipped)).contains("use --to " + first);
+        assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (skipped + 1));
+
+        Path oldest = files("snapshots").get(0);
+        Await.until(() -> {
+            put("a", "later");
+            backUp("--snapshot-interval 1s --retention 1s");
+            return !Files.exists(oldest) && files("snapshots").size() > 1;
+        });
+        assertThat(refuse("--to " + first)).containsPattern("it begins with revision|only the revisions from");
+        damage(files("snapshots").get(files("snapshots").size() - 1));
+        assertThat(cluster.run("backup verify --from " + backup)).satisfies(result -> {
+            assertThat(result.err()).contains("this moment doesn't need it");
+            assertThat(result.status()).isZero();
+        });
+    }
+
+    @Test
+    void another_history_is_never_appended_and_an_empty_cluster_does_not_bury_the_backup() throws Exception {
+        Path data = cluster.member(1).dataDir();
+        put("a", "of the first history");
+        backUp("");
+        cluster.member(1).stop();
+        DurableDirectories.remove(data);
+        cluster.member(1).start();
+        IntStream.range(0, 5).forEach(number -> put("b" + number, "of the second one"));
+        assertThat(cluster.run("backup verify --from " + backup).err()).contains("differs from the cluster");
+        assertThat(cluster.run("backup --once --to " + backup).err()).contains("data that this one has lost");
+        assertThat(cluster.succeed("backup verify --offline --from " + backup)).contains("1 keys");
+
+        try (OperatedCluster other = new OperatedCluster(folder.resolve("other"), 1)) {
+            Client writer = other.connect("", 1);
+            IntStream.range(0, 9).forEach(number -> writer.kv().put("c", ""));
+            assertThat(other.run("backup --once --to " + backup).err()).contains("has the backup of another cluster");
+        }
+    }
+
+    @Test
+    void a_survivor_goes_on_alone_with_its_whole_log_and_others_join_it() throws Exception {
+        try (OperatedCluster three = new OperatedCluster(folder.resolve("three"), 3)) {
+            long token = three.connect("", 1).kv().put("a", "1").revision();
+            String recover = "cluster recover --lease-wait 0s --data-dir "
+                    + three.member(1).dataDir();
+            three.member(1).stop();
+            assertThat(three.run(recover + " --yes").err()).contains("still runs");
+            three.member(2).stop();
+            three.member(3).stop();
+            assertThat(three.succeed(recover + " --dry-run")).contains("is lost, even if it was acknowledged");
+            assertThat(three.run(recover).err()).contains("nothing was changed");
+            assertThat(three.succeed(recover + " --yes")).contains("Recovered 1 keys", "--auto-join");
+
+            // As if the command had been killed between its two renames.
+            DataDir dir = DataDir.at(three.member(1).dataDir(), Optional.empty());
+            Files.writeString(Files.createDirectory(dir.draft().root()).resolve("replaces"), "member.before");
+            Files.move(dir.member(), dir.draft().member());
+
+            three.member(1).start();
+            DurableDirectories.remove(three.member(2).dataDir());
+            three.member(2).start("--auto-join", "--initial-cluster-state=existing");
+            Client joined = three.connect("", 2);
+            assertThat(three.connect("", 1).kv().put("b", "2").revision()).isGreaterThan(token + 1_000_000_000);
+            assertThat(joined.kv().get(Get.prefix("").serializable()).keyValues())
+                    .isNotEmpty();
+        }
+    }
+}
