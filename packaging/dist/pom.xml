@@ -430,6 +430,10 @@
                       <file>${project.build.directory}/linux/systemd/haproxy-template.service</file>
                     </entry>
                     <entry>
+                      <name>/usr/lib/systemd/system/pharos-backup.service</name>
+                      <file>${project.build.directory}/linux/systemd/pharos-backup.service</file>
+                    </entry>
+                    <entry>
                       <name>/usr/bin/pharos</name>
                       <linkTo>/opt/pharos/bin/pharos</linkTo>
                     </entry>

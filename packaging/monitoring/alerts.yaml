@@ -138,8 +138,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "No member has sent a backup for more than a day"
-          description: "Mend the job that takes them, and run: etcdctl snapshot save backup.db"
+          description: "Mend the job that takes them, or run: pharos backup --to DIR"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosbackupold
+      - alert: PharosBackupBehind
+        expr: time() - (max by (job) (max_over_time(pharos_backup_restorable_timestamp_seconds[1d])) > 0) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The continuous backup has stored nothing for more than five minutes"
+          description: "What is written now could not be restored. The log of pharos backup says why."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosbackupbehind
   - name: pharos-tenants
     rules:
       - alert: PharosStoreFull

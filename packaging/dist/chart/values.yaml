@@ -99,10 +99,27 @@ snapshots:
   size: 20Gi
   storageClass: ""
 
-# Founds the cluster from a snapshot. All pods must be able to mount the claim.
+# Runs "pharos backup", from which any moment can be restored.
+continuousBackup:
+  enabled: false
+  # s3://BUCKET/FOLDER
+  to: ""
+  # A secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
+  existingSecret: ""
+  # A secret with the entry "key", to encrypt the backup.
+  encryptionSecret: ""
+  retention: 7d
+  snapshotInterval: 6h
+
+# Founds a cluster of one member from a snapshot in a claim, or from the continuous backup.
 restore:
   claim: ""
   file: ""
+  fromContinuousBackup: false
+  # A revision or a time; by default the latest moment.
+  to: ""
+  # The longest TTL of your locks; the member waits this long before it serves.
+  leaseWait: 60s
 
 # "soft" prefers different nodes for the members, "hard" requires them. Ignored if affinity is set.
 podAntiAffinity: soft

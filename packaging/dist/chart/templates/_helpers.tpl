@@ -63,7 +63,22 @@ valueFrom:
     key: {{ .Values.auth.existingSecretPasswordKey }}
 {{- end }}
 
-{{/* The pod of a job that runs a script of the folder scripts with etcdctl. Takes the root context, and "script". */}}
+{{/* The variables with which a script reaches the continuous backup. */}}
+{{- define "pharos.backupEnv" -}}
+{{- with .Values.continuousBackup -}}
+- {name: BACKUP, value: {{ required "continuousBackup.to is needed" .to | quote }}}
+{{- range $key := list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "AWS_REGION" "AWS_ENDPOINT_URL" }}
+{{- with $.Values.continuousBackup.existingSecret }}
+- {name: {{ $key }}, valueFrom: {secretKeyRef: {name: {{ . }}, key: {{ $key }}, optional: true}}}
+{{- end }}
+{{- end }}
+{{- if .encryptionSecret }}
+- {name: KEY_FILE, value: /etc/pharos/backup/key}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The pod that runs a script of the folder scripts as a client. Takes the root context, and "script". */}}
 {{- define "pharos.jobPod" -}}
 {{- $script := .script }}
 {{- with .root -}}
@@ -72,7 +87,7 @@ valueFrom:
 {{- range $i := until (int .Values.replicaCount) }}
 {{- $endpoints = append $endpoints (printf "%s://%s-%d.%s:2379" (include "pharos.clientScheme" $.root) $name $i (include "pharos.domain" $.root)) }}
 {{- end -}}
-restartPolicy: Never
+restartPolicy: {{ ternary "Always" "Never" (eq $script "backup") }}
 {{ include "pharos.pod" . }}
 containers:
   - name: {{ $script }}
@@ -89,6 +104,11 @@ containers:
       {{- if eq $script "snapshot" }}
       - {name: SNAPSHOT_FOLDER, value: /snapshots}
       - {name: SNAPSHOT_COUNT, value: {{ .Values.snapshots.keep | quote }}}
+      {{- end }}
+      {{- if eq $script "backup" }}
+      {{- include "pharos.backupEnv" . | nindent 6 }}
+      - {name: RETENTION, value: {{ .Values.continuousBackup.retention | default "7d" | quote }}}
+      - {name: SNAPSHOT_INTERVAL, value: {{ .Values.continuousBackup.snapshotInterval | default "6h" | quote }}}
       {{- end }}
       {{- if .Values.auth.existingSecret }}
       - {name: ETCDCTL_USER, value: root}
@@ -108,8 +128,14 @@ containers:
       {{- if eq $script "snapshot" }}
       - {name: snapshots, mountPath: /snapshots}
       {{- end }}
+      {{- if and (eq $script "backup") .Values.continuousBackup.encryptionSecret }}
+      - {name: backup-key, mountPath: /etc/pharos/backup, readOnly: true}
+      {{- end }}
 volumes:
   - {name: tmp, emptyDir: {}}
+  {{- if and (eq $script "backup") .Values.continuousBackup.encryptionSecret }}
+  - {name: backup-key, secret: {secretName: {{ .Values.continuousBackup.encryptionSecret }}}}
+  {{- end }}
   {{- if .Values.tls.clientSecret }}
   - {name: client-tls, secret: {secretName: {{ .Values.tls.clientSecret }}}}
   {{- end }}

@@ -91,18 +91,28 @@ spec:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ toJson $apart }}}]
       {{- end }}
-      {{- if .Values.restore.claim }}
+      {{- if or .Values.restore.claim .Values.restore.fromContinuousBackup }}
       initContainers:
         - name: restore
           {{- include "pharos.container" . | nindent 10 }}
           command: {{ include "pharos.script" (dict "root" . "script" "restore") }}
           resources: {{ toJson .Values.resources }}
           {{- include "pharos.memberEnv" . | nindent 10 }}
-            - {name: SNAPSHOT, value: "/snapshots/{{ required "restore.claim needs restore.file" .Values.restore.file }}"}
+            - {name: MOMENT, value: {{ .Values.restore.to | default "" | quote }}}
+            - {name: LEASE_WAIT, value: {{ .Values.restore.leaseWait | default "60s" | quote }}}
+            {{- if .Values.restore.claim }}
+            - {name: BACKUP, value: "/snapshots/{{ required "restore.claim needs restore.file" .Values.restore.file }}"}
+            {{- else }}
+            {{- include "pharos.backupEnv" . | nindent 12 }}
+            {{- end }}
           volumeMounts:
             - {name: data, mountPath: {{ .Values.persistence.mountPath }}}
             - {name: tmp, mountPath: /tmp}
+            {{- if .Values.restore.claim }}
             - {name: snapshots, mountPath: /snapshots, readOnly: true}
+            {{- else if .Values.continuousBackup.encryptionSecret }}
+            - {name: backup-key, mountPath: /etc/pharos/backup, readOnly: true}
+            {{- end }}
       {{- end }}
       containers:
         - name: pharos
@@ -150,6 +160,9 @@ spec:
         {{- end }}
         {{- with .Values.restore.claim }}
         - {name: snapshots, persistentVolumeClaim: {claimName: {{ . }}, readOnly: true}}
+        {{- end }}
+        {{- if and .Values.restore.fromContinuousBackup .Values.continuousBackup.encryptionSecret }}
+        - {name: backup-key, secret: {secretName: {{ .Values.continuousBackup.encryptionSecret }}}}
         {{- end }}
         {{- with .Values.extraVolumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:

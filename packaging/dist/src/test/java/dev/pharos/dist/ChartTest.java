@@ -55,7 +55,10 @@ class ChartTest {
                         "template",
                         "chart",
                         PEER_TLS,
-                        "--set=clusterState=existing,restore.claim=a,restore.file=b"))
+                        "--set=clusterState=existing,restore.claim=a,restore.file=b",
+                        "--set=restore.fromContinuousBackup=true,continuousBackup.enabled=true,"
+                                + "continuousBackup.to=s3://a,"
+                                + "continuousBackup.existingSecret=b,continuousBackup.encryptionSecret=c"))
                 .hasMessageContaining("the snapshot would be ignored");
     }
 
@@ -148,12 +151,14 @@ class ChartTest {
             pods.kill(0);
             Files.move(pods.volume("data-0"), folder.resolve("lost"));
             String snapshot = pods.volume("pharos-snapshots").toFile().list()[0];
-            pods.render(SECURE, "--set=replicaCount=1,restore.claim=pharos-snapshots,restore.file=" + snapshot);
+            pods.render(SECURE, 
+"--set=replicaCount=1,restore.leaseWait=0s",
+ "--set=restore.claim=pharos-snapshots,restore.file=" + snapshot);
             pods.start(0);
             pods.awaitReady(0);
             pods.runJob("-enable-auth");
             assertThat(secureEtcdctl(pods, 0, "get key --print-value-only")).isEqualTo("kept");
-            assertThat(secureEtcdctl(pods, 0, "get key --write-out=json")).containsPattern("\"revision\":1[0-9]{9}");
+            assertThat(secureEtcdctl(pods, 0, "get key --write-out=json")).containsPattern("\"revision\":[0-9]{16}");
         }
     }
 
