@@ -360,7 +360,9 @@ final class BackupRestoreTest {
             // As if the command had been killed between its two renames.
             DataDir dir = DataDir.at(three.member(1).dataDir(), Optional.empty());
             Files.writeString(Files.createDirectory(dir.draft().root()).resolve("replaces"), "member.before");
+            Files.createDirectory(dir.root().resolve("member.before"));
             Files.move(dir.member(), dir.draft().member());
+            assertThat(three.succeed(recover + " --yes")).contains("recovered already");
 
             three.member(1).start();
             DurableDirectories.remove(three.member(2).dataDir());
