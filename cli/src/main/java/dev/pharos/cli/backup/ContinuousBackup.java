@@ -11,10 +11,6 @@ import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.cli.text.EtcdNumberFormat;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.rpc.ResponseStream;
-import dev.pharos.kvstore.bbolt.BoltDatabaseException;
-import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
-import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.pharospb.BackupPosition;
 import dev.pharos.wire.proto.pharospb.BackupsGrpc;
@@ -22,8 +18,9 @@ import dev.pharos.wire.proto.pharospb.Changes;
 import dev.pharos.wire.proto.pharospb.ChangesRequest;
 import io.grpc.Status;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -33,6 +30,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +57,6 @@ final class ContinuousBackup implements AutoCloseable {
     private static final Duration IDLE_WRITE_INTERVAL = Duration.ofMinutes(1);
 
     private static final Duration SNAPSHOT_RETRY_INTERVAL = Duration.ofMinutes(1);
-    private static final Duration SNAPSHOT_SILENCE = Duration.ofMinutes(5);
 
     /** Changes that were read don't wait long for a member that hangs. */
     private static final Duration PENDING_READ_TIMEOUT = Duration.ofSeconds(3);
@@ -126,9 +124,13 @@ final class ContinuousBackup implements AutoCloseable {
 
     /** Goes on until it is told to stop. Only a refusal at the start ends it, since that is usually a wrong flag. */
     void runUntil(Supplier<ShutdownSignals> stop) throws IOException, InterruptedException {
-        resume();
+        boolean isResumed = false;
         do {
             try {
+                if (!isResumed) {
+                    resume();
+                    isResumed = true;
+                }
                 round();
                 startSnapshotIfDue();
                 report("");
@@ -136,14 +138,25 @@ final class ContinuousBackup implements AutoCloseable {
                 if (!hasAnswer && failure instanceof CallFailedException call && !call.isTransient()) {
                     throw call;
                 }
+                if (!isResumed && !isOutage(failure)) {
+                    throw failure;
+                }
                 report(describe(failure));
             }
         } while (!stop.get().await(POLL_INTERVAL));
+        if (!isResumed) {
+            return;
+        }
         try {
             round();
         } finally {
             store();
         }
+    }
+
+    private static boolean isOutage(Exception failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof SocketException || cause instanceof SocketTimeoutException);
     }
 
     /** Returns the newest revision in the archive. */
@@ -384,7 +397,7 @@ final class ContinuousBackup implements AutoCloseable {
                     .getClusterId();
             Path file = work.newPath();
             try {
-                long revision = download(file).revision();
+                long revision = SnapshotFile.download(cluster.client(), file).revision();
                 requireSuccessor(clusterId, revision, false);
                 Piece piece = Piece.snapshot(newSeries(Instant.now(), clusterId), revision, Instant.now());
                 keep(piece, file);
@@ -424,7 +437,7 @@ final class ContinuousBackup implements AutoCloseable {
     private void takeSnapshot(String ofSeries, BackupPosition before) throws IOException, InterruptedException {
         Path file = work.newPath();
         try {
-            SnapshotFile content = download(file);
+            SnapshotFile content = SnapshotFile.download(cluster.client(), file);
             long revision = content.revision();
             // Another cluster may have taken the address meanwhile.
             BackupPosition after = read(null, 0, cluster.timeout())
@@ -440,22 +453,6 @@ final class ContinuousBackup implements AutoCloseable {
             keep(Piece.snapshot(ofSeries, revision, Instant.ofEpochMilli(after.getMillis())), file);
         } finally {
             Files.deleteIfExists(file);
-        }
-    }
-
-    private SnapshotFile download(Path file) throws IOException, InterruptedException {
-        try (OutputStream out = Files.newOutputStream(file);
-                ResponseStream<SnapshotResponse> stream =
-                        cluster.client().rpc().maintenance().snapshot()) {
-            for (var part = stream.next(SNAPSHOT_SILENCE); part.isPresent(); part = stream.next(SNAPSHOT_SILENCE)) {
-                part.get().getBlob().writeTo(out);
-            }
-        }
-        try {
-            SnapshotFileDigest.verify(file);
-            return SnapshotFile.read(file);
-        } catch (BoltDatabaseException damage) {
-            throw new IOException("the member sent a damaged snapshot: " + damage.getMessage(), damage);
         }
     }
 

@@ -25,7 +25,11 @@ public record ConsolePages(Client client, Duration callTimeout) {
         this(context.client(), context.timeout());
     }
 
-    /** @throws ExitException if the server isn't a member of Pharos, or the page is for the role root */
+    /**
+     * Returns a page.
+     *
+     * @throws ExitException if the server isn't a member of Pharos, or the page is for the role root
+     */
     public JsonObject get(String page, Map<String, String> parameters) throws InterruptedException {
         Duration timeout = callTimeout.plus(SERVER_WAIT);
         RenderRequest request = RenderRequest.newBuilder()

@@ -9,7 +9,7 @@ public final class Confirmation {
 
     private Confirmation() {}
 
-    /** @throws ExitException unless the answer is yes, or {@link #YES} is set */
+    /** Asks, and throws an {@link ExitException} unless the answer is yes or {@link #YES} is set. */
     public static void require(RunningCommand command, String question) {
         if (command.arguments().isTrue(YES.name())) {
             return;

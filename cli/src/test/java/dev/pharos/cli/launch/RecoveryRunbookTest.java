@@ -65,7 +65,7 @@ class RecoveryRunbookTest {
 
     /** Runs commands, and answers their questions with yes. */
     private String run(String commands) throws IOException, InterruptedException {
-        Ended ended = shell.shell("{\n" + commands + "\n} < <(yes)");
+        Ended ended = shell.shell("{\n" + commands + "\n} < <(exec yes 2>/dev/null)");
         assertThat(ended.exitCode()).as("%s%n%s", commands, ended).isZero();
         return ended.out();
     }

@@ -14,7 +14,11 @@ interface ObjectStore extends AutoCloseable {
     /** Returns the names in a folder that sort after one, in order and without the folder. */
     List<String> list(String folder, String after) throws IOException;
 
-    /** @throws NoSuchFileException if there is no such file */
+    /**
+     * Opens a file.
+     *
+     * @throws NoSuchFileException if there is none
+     */
     InputStream read(String name) throws IOException;
 
     /** Creates or replaces a file, durably. */
