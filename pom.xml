@@ -102,6 +102,7 @@
     <grpc.version>1.85.1</grpc.version>
     <grpc.generator.version>1.83.1</grpc.generator.version>
     <protobuf.version>3.25.9</protobuf.version>
+    <protobuf.client.version>4.36.2</protobuf.client.version>
     <!-- Newer versions of the plugin need Maven 3.9. -->
     <protobuf.plugin.version>3.10.2</protobuf.plugin.version>
     <!-- 4.2.19 and 4.2.20 lack native libraries for some platforms. -->
@@ -490,7 +491,12 @@
                   <version>[3.8,)</version>
                 </requireMavenVersion>
                 <banDuplicatePomDependencyVersions />
-                <requireUpperBoundDeps />
+                <requireUpperBoundDeps>
+                  <!-- Our own programs stay with the version of the generated code. -->
+                  <excludes>
+                    <exclude>com.google.protobuf:protobuf-java</exclude>
+                  </excludes>
+                </requireUpperBoundDeps>
               </rules>
             </configuration>
           </execution>

@@ -16,14 +16,20 @@ import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 @Timeout(120)
 @EveryServer
@@ -54,6 +60,27 @@ final class DistributedLockTest {
     void close() {
         session.close();
         client.close();
+    }
+
+    @Test
+    @EnabledForJreRange(minVersion = 21)
+    void virtual_threads_count_under_one_lock() throws Exception {
+        client.kv().put("count", "0");
+        ExecutorService threads = (ExecutorService)
+                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        Callable<Void> increment = () -> {
+            try (LockHandle held = lock.acquire(LONG)) {
+                int count = Integer.parseInt(
+                        client.kv().get("count").orElseThrow().value().toUtf8());
+                held.commit(Txn.of(Put.of("count", Integer.toString(count + 1))));
+                return null;
+            }
+        };
+        for (Future<Void> done : threads.invokeAll(Collections.nCopies(500, increment))) {
+            done.get();
+        }
+        threads.shutdown();
+        assertThat(client.kv().get("count").orElseThrow().value().toUtf8()).isEqualTo("500");
     }
 
     @Test
