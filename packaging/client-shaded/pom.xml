@@ -34,6 +34,12 @@
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-discovery-client</artifactId>
     </dependency>
+    <!-- Newer than the generated code, which runs with both: with it, applications get no warning on JDK 25. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.client.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -111,6 +117,10 @@
                 <relocation>
                   <pattern>org.pcollections</pattern>
                   <shadedPattern>dev.pharos.shaded.org.pcollections</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.snakeyaml</pattern>
+                  <shadedPattern>dev.pharos.shaded.org.snakeyaml</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>com.google</pattern>

@@ -12,6 +12,8 @@ final class ArchitectureTest {
             .allow(PackageMap.ENTRANCE)
             .allow("internal.retry", PackageMap.ENTRANCE)
             .allow("session", "internal.retry")
+            .allow("internal.config", "cache", "session")
+            .allow("config", "internal.config")
             .allow("stm", PackageMap.ENTRANCE, "internal.retry")
             .allow("atomic", PackageMap.ENTRANCE, "internal.retry")
             .allow("barrier", "internal.retry", "session", "atomic")

@@ -25,7 +25,7 @@ class WireArchitectureTest {
             .allow(PackageMap.ENTRANCE)
             .allow("value")
             .allow("error")
-            .allow("internal.*", "error", "value", "proto.mvccpb")
+            .allow("internal.*", "error", "value", "proto.mvccpb", "proto.etcdserverpb")
             .allow("registry", "value", "internal.*", PackageMap.ENTRANCE);
 
     @Test

@@ -1,0 +1,498 @@
+package dev.pharos.recipes.internal.config;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.internal.config.ConfigEntry;
+import dev.pharos.wire.internal.config.ConfigFolder;
+import dev.pharos.wire.internal.config.ConfigMarker;
+import dev.pharos.wire.internal.config.ConfigQuestion;
+import dev.pharos.wire.internal.config.ConfigReport;
+import dev.pharos.wire.internal.config.ConfigVersion;
+import dev.pharos.wire.internal.config.InvalidConfigException;
+import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the configuration of one program: offers it each change as a whole, keeps the last one that it has accepted
+ * on disk, tries changes as a canary, and reports if somebody asks.
+ *
+ * <p>The starting thread calls {@link #load}, and then {@link #start} hands the state to the follower's own thread.
+ */
+public final class ConfigFollower implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ConfigFollower.class.getName());
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** The program whose configuration this is. */
+    public interface Program {
+        /** Uses these files from now on, or throws and goes on with the former ones. */
+        void apply(SortedMap<String, ConfigEntry> files);
+
+        /** Returns why the program isn't healthy. */
+        Optional<String> illness();
+
+        /** Returns what else its operator should know about its configuration. */
+        default String remark() {
+            return "";
+        }
+
+        /** Returns the name of this instance, for people. */
+        default String instance() {
+            String process = "pid " + ProcessHandle.current().pid();
+            try {
+                return InetAddress.getLocalHost().getHostName() + ", " + process;
+            } catch (UnknownHostException nameless) {
+                return process;
+            }
+        }
+    }
+
+    /** The watched keys, and the newest revision that any watch has reached. */
+    private record View(SortedMap<String, ConfigEntry> keys, long revision) {}
+
+    private final Client client;
+    private final Optional<Path> copyFile;
+    private final String id = ConfigMarker.newToken();
+    private final Set<ConfigScope> scopes = ConcurrentHashMap.newKeySet();
+    private final Map<String, PrefixCache> caches = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService thread = newThread("pharos-config");
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private volatile Runnable onUpdate = () -> {};
+    private volatile @Nullable ConfigReporter reporter;
+
+    private volatile SortedMap<String, ConfigEntry> inUse = new TreeMap<>();
+    private volatile String problem = "";
+
+    /** What is in use apart from a trial, and the last revision at which it was the cluster's. */
+    private SortedMap<String, ConfigEntry> stable = new TreeMap<>();
+
+    private long stableRevision;
+
+    /** A change is offered once: each attempt may disturb the program. */
+    private Optional<Map<String, Bytes>> refused = Optional.empty();
+
+    private Optional<LastGoodCopy> copy = Optional.empty();
+    private boolean isSaved;
+
+    /** Creates a follower that keeps its last good copy in a file; see {@link #copyFile}. */
+    public ConfigFollower(Client client, Optional<Path> copyFile) {
+        this.client = client;
+        this.copyFile = copyFile;
+    }
+
+    /**
+     * Returns where a program keeps its last good copy.
+     *
+     * @param folder by default, one in the user's home, in which the names also tell the clusters apart
+     * @param variant whatever else makes its configuration another one
+     */
+    public static Path copyFile(Optional<Path> folder, String application, List<?> endpoints, Object variant) {
+        String identity = variant + (folder.isPresent() ? "" : " " + endpoints);
+        return folder.orElse(Path.of(System.getProperty("user.home"), ".pharos", "config"))
+                .resolve(application.replaceAll("[^\\w.-]", "_") + "-"
+                        + ConfigEntry.hash(Bytes.fromUtf8(identity)).substring(0, 8) + ".json");
+    }
+
+    static ScheduledExecutorService newThread(String name) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
+                1,
+                task -> {
+                    Thread created = new Thread(task, name);
+                    created.setDaemon(true);
+                    return created;
+                },
+                new ThreadPoolExecutor.DiscardPolicy());
+        executor.setRemoveOnCancelPolicy(true);
+        return executor;
+    }
+
+    /** Returns the files that the program uses, by their keys. */
+    public SortedMap<String, ConfigEntry> files() {
+        return inUse;
+    }
+
+    /** Returns why the program doesn't use the cluster's configuration. */
+    public Optional<String> problem() {
+        return Optional.of(problem).filter(text -> !text.isEmpty());
+    }
+
+    /**
+     * Adds the files of some scopes: those of the cluster, or else those of the last good copy. The scopes are followed
+     * even if this fails.
+     *
+     * @param patience for how long to try again while servers neither answer nor refuse the connection
+     * @param check throws an {@link InvalidConfigException} for files that the program can't use
+     * @param warnings is told if the copy is used, and why
+     * @throws CallFailedException if the cluster refuses, or can't be reached and there is no copy
+     */
+    public void load(
+            List<ConfigScope> added,
+            Duration patience,
+            Consumer<SortedMap<String, ConfigEntry>> check,
+            Consumer<String> warnings) {
+        if (scopes.isEmpty()) {
+            copy = loadCopy(warnings);
+        }
+        scopes.addAll(added);
+        added.forEach(scope -> caches.computeIfAbsent(scope.prefix(), this::watch));
+        Optional<LastGoodCopy> fallback = copy.filter(kept -> kept.covers(added));
+        if (!problem.isEmpty() && fallback.isPresent()) {
+            // An earlier import has come from the copy.
+            add(select(added, fallback.get().files()), fallback.get().revision());
+            return;
+        }
+        try {
+            View view = readPatiently(added, patience);
+            SortedMap<String, ConfigEntry> files = select(added, ConfigMarker.resolve(view.keys(), ""));
+            fallback.ifPresent(kept -> requireNotRefused(kept, added, files));
+            check.accept(files);
+            add(files, view.revision());
+        } catch (CallFailedException | InvalidConfigException failure) {
+            if (fallback.isEmpty() || (failure instanceof CallFailedException call && !call.isTransient())) {
+                throw failure;
+            }
+            problem = describe(failure);
+            warnings.accept("Starting with the last good configuration, of "
+                    + fallback.get().time() + " in " + copyFile.orElseThrow() + ", because " + problem);
+            add(select(added, fallback.get().files()), fallback.get().revision());
+        }
+    }
+
+    /**
+     * Makes the next start use the last good copy, because this one couldn't bind what it has loaded.
+     *
+     * @param isCure whether the files of the copy would have helped
+     */
+    public void refuseLoaded(Predicate<SortedMap<String, ConfigEntry>> isCure) {
+        copy.filter(kept -> isCure.test(kept.files())).ifPresent(kept -> save(kept.refusing(stable)));
+    }
+
+    private Optional<LastGoodCopy> loadCopy(Consumer<String> warnings) {
+        try {
+            Optional<LastGoodCopy> kept = copyFile.isEmpty() ? Optional.empty() : LastGoodCopy.load(copyFile.get());
+            // A refusal counts for one start: a new release may need the very change that the old one has refused.
+            kept.filter(found -> !found.refused().isEmpty()).ifPresent(found -> save(found.refusing(found.files())));
+            return kept;
+        } catch (IOException unreadable) {
+            warnings.accept("Cannot read the last good configuration in " + copyFile.orElseThrow() + ": " + unreadable);
+            return Optional.empty();
+        }
+    }
+
+    /** What a program can't bind, it notices too late during a start to turn to the copy. */
+    private static void requireNotRefused(LastGoodCopy kept, List<ConfigScope> added, Map<String, ConfigEntry> files) {
+        List<String> keys = kept.refused().keySet().stream()
+                .filter(key -> ConfigScope.contain(added, key))
+                .toList();
+        if (!keys.isEmpty()
+                && keys.stream()
+                        .allMatch(key -> ConfigEntry.hash(files, key)
+                                .equals(kept.refused().get(key)))) {
+            throw new InvalidConfigException(String.join(", ", keys), "this was refused before the restart", null);
+        }
+    }
+
+    private PrefixCache watch(String prefix) {
+        PrefixCache cache = PrefixCache.open(client, prefix);
+        Subscription unused = cache.addListener(update -> onUpdate.run());
+        return cache;
+    }
+
+    private void add(Map<String, ConfigEntry> files, long revision) {
+        SortedMap<String, ConfigEntry> all = new TreeMap<>(inUse);
+        all.putAll(files);
+        stable = all;
+        inUse = all;
+        stableRevision = stableRevision == 0 ? revision : Math.min(stableRevision, revision);
+    }
+
+    private static SortedMap<String, ConfigEntry> select(Collection<ConfigScope> of, Map<String, ConfigEntry> files) {
+        SortedMap<String, ConfigEntry> selected = new TreeMap<>(files);
+        selected.keySet().removeIf(key -> !ConfigScope.contain(of, key));
+        return selected;
+    }
+
+    private View readPatiently(List<ConfigScope> of, Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (true) {
+            try {
+                return readConsistently(of);
+            } catch (CallFailedException failure) {
+                // A cold JVM with little processor time can't be told from a silent server.
+                boolean isUnanswered = failure.isTimeout()
+                        && (failure.endpointFailures().isEmpty()
+                                || failure.endpointFailures().contains("no answer"));
+                if (!isUnanswered || System.nanoTime() - deadline > 0) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    /**
+     * Each name has a watch of its own, so one transaction may arrive in parts. The watches agree if none has changed
+     * while all were brought up to date.
+     */
+    private View readConsistently(Collection<ConfigScope> of) {
+        View before = view(of);
+        while (true) {
+            cachesOf(of).forEach(PrefixCache::sync);
+            View after = view(of);
+            if (contents(of, after).equals(contents(of, before))) {
+                return after;
+            }
+            before = after;
+        }
+    }
+
+    private List<PrefixCache> cachesOf(Collection<ConfigScope> of) {
+        return of.stream().map(ConfigScope::prefix).distinct().map(caches::get).toList();
+    }
+
+    private View view(Collection<ConfigScope> of) {
+        SortedMap<String, ConfigEntry> keys = new TreeMap<>();
+        long revision = 0;
+        for (PrefixCache cache : cachesOf(of)) {
+            PrefixSnapshot snapshot = cache.snapshot();
+            revision = Math.max(revision, snapshot.revision());
+            snapshot.keyValues()
+                    .forEach(pair -> keys.put(
+                            pair.key().toUtf8(), new ConfigEntry(pair.value(), pair.modRevision(), pair.lease() != 0)));
+        }
+        return new View(keys, revision);
+    }
+
+    private Map<String, Bytes> contents(Collection<ConfigScope> of, View view) {
+        return ConfigEntry.values(select(of, ConfigMarker.resolve(view.keys(), trialOf(view))));
+    }
+
+    private Map<String, ConfigQuestion> questionsOf(View view) {
+        Map<String, ConfigQuestion> questions = new TreeMap<>();
+        view.keys()
+                .forEach((key, entry) -> ConfigMarker.parse(key)
+                        .filter(marker -> marker.kind() == ConfigMarker.Kind.ASK
+                                && entry.hasLease()
+                                && ConfigScope.contain(scopes, marker.file()))
+                        .flatMap(marker -> ConfigQuestion.parse(entry.value()))
+                        .filter(question -> question.isFor(id))
+                        .ifPresent(question -> questions.put(key, question)));
+        return questions;
+    }
+
+    private String trialOf(View view) {
+        return questionsOf(view).entrySet().stream()
+                .filter(question -> question.getValue().kind() == ConfigQuestion.Kind.TRY)
+                .map(question ->
+                        ConfigMarker.parse(question.getKey()).orElseThrow().token())
+                .findFirst()
+                .orElse("");
+    }
+
+    /**
+     * Offers changes to the program from now on.
+     *
+     * @param application under which the reports are written
+     * @param delay for how long changes are batched
+     */
+    public void start(Program program, ConfigFolder folder, String application, Duration delay) {
+        ConfigReporter reports = new ConfigReporter(client, folder.reports(application) + id, program);
+        reporter = reports;
+        onUpdate = () -> schedule(program, reports, delay);
+        schedule(program, reports, Duration.ZERO);
+    }
+
+    private void schedule(Program program, ConfigReporter reports, Duration delay) {
+        if (isScheduled.compareAndSet(false, true)) {
+            Future<?> unused = thread.schedule(
+                    () -> {
+                        isScheduled.set(false);
+                        if (!look(program::apply, reports::update)) {
+                            schedule(program, reports, RETRY_DELAY);
+                        }
+                    },
+                    delay.toNanos(),
+                    TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Offers the newest change on the caller's thread, for a follower that is never started. */
+    public void poll(Consumer<SortedMap<String, ConfigEntry>> program) {
+        try {
+            readConsistently(scopes);
+            look(program, (questions, state) -> {});
+        } catch (CallFailedException failure) {
+            note(describe(failure));
+        }
+    }
+
+    /** Saves what was loaded, for a follower that is never started. */
+    public void keepCopy() {
+        if (problem.isEmpty()) {
+            keepCopy(stable);
+        }
+    }
+
+    /** Returns false if it must be tried again. */
+    private boolean look(
+            Consumer<SortedMap<String, ConfigEntry>> program,
+            BiConsumer<Map<String, ConfigQuestion>, ConfigReport.State> reports) {
+        if (!caches.values().stream().allMatch(PrefixCache::isReady)) {
+            // The last watch tells its listener just before it is ready.
+            return caches.values().stream().anyMatch(cache -> cache.snapshot().revision() == 0);
+        }
+        try {
+            View view = view(scopes);
+            if (isNew(contents(scopes, view))) {
+                view = readConsistently(scopes);
+            }
+            String trial = trialOf(view);
+            take(select(scopes, ConfigMarker.resolve(view.keys(), trial)), trial, view.revision(), program);
+            String newest = inUse.entrySet().stream()
+                    .max(Comparator.comparingLong(file -> file.getValue().revision()))
+                    .map(Map.Entry::getKey)
+                    .orElse("");
+            reports.accept(
+                    questionsOf(view),
+                    new ConfigReport.State(stableRevision, newest, ConfigEntry.hash(inUse, newest), trial, problem));
+            return true;
+        } catch (CallFailedException failure) {
+            if (!failure.isClientClosed()) {
+                note(describe(failure));
+            }
+            return false;
+        }
+    }
+
+    private boolean isNew(Map<String, Bytes> contents) {
+        return !contents.equals(ConfigEntry.values(inUse)) && !refused.equals(Optional.of(contents));
+    }
+
+    private void take(
+            SortedMap<String, ConfigEntry> wanted,
+            String trial,
+            long revision,
+            Consumer<SortedMap<String, ConfigEntry>> program) {
+        Map<String, Bytes> contents = ConfigEntry.values(wanted);
+        if (isNew(contents) && !offer(wanted, trial.isEmpty() ? "" : " as a canary", program)) {
+            refused = Optional.of(contents);
+            isSaved &= !trial.isEmpty();
+            if (trial.isEmpty() && !ConfigEntry.values(stable).equals(ConfigEntry.values(inUse))) {
+                offer(stable, " to end its trial", program);
+            }
+        }
+        if (contents.equals(ConfigEntry.values(inUse))) {
+            inUse = wanted;
+            refused = Optional.empty();
+            problem = "";
+        }
+        if (trial.isEmpty()) {
+            if (refused.isEmpty()) {
+                isSaved &= contents.equals(ConfigEntry.values(stable))
+                        && copy.filter(kept -> kept.refused().isEmpty()).isPresent();
+                stable = wanted;
+                stableRevision = revision;
+            }
+            keepCopy(wanted);
+        }
+    }
+
+    private boolean offer(
+            SortedMap<String, ConfigEntry> files, String how, Consumer<SortedMap<String, ConfigEntry>> program) {
+        List<String> changed = ConfigVersion.differences(ConfigEntry.values(inUse), ConfigEntry.values(files));
+        try {
+            program.accept(files);
+            inUse = files;
+            LOG.log(INFO, "Applied a change of the configuration{0}: {1}", how, String.join(", ", changed));
+            return true;
+        } catch (Throwable failure) {
+            // Also errors of linkage, which would otherwise end up in a future that nobody reads.
+            boolean isExplained = failure instanceof InvalidConfigException;
+            problem = isExplained ? String.valueOf(failure.getMessage()) : String.join(", ", changed) + ": " + failure;
+            LOG.log(
+                    ERROR,
+                    "Refused a change of the configuration, and kept all values. " + problem,
+                    isExplained ? null : failure);
+            return false;
+        }
+    }
+
+    private void keepCopy(Map<String, ConfigEntry> wanted) {
+        if (!isSaved) {
+            copy = Optional.of(new LastGoodCopy(
+                            scopes.stream().map(ConfigScope::singles).toList(),
+                            stable,
+                            stableRevision,
+                            Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                            Map.of())
+                    .refusing(wanted));
+            // An optional import may have started with nothing, which is not good.
+            copy.filter(kept -> kept.revision() > 0).ifPresent(this::save);
+            isSaved = true;
+        }
+    }
+
+    private void save(LastGoodCopy kept) {
+        try {
+            if (copyFile.isPresent()) {
+                kept.save(copyFile.get());
+            }
+        } catch (IOException unwritable) {
+            LOG.log(
+                    WARNING,
+                    "Cannot keep the configuration for a start during an outage; choose another cache folder: {0}",
+                    unwritable.toString());
+        }
+    }
+
+    private void note(String newProblem) {
+        if (!newProblem.equals(problem) && refused.isEmpty()) {
+            problem = newProblem;
+            LOG.log(WARNING, "Keeping the configuration as it is, because {0}", newProblem);
+        }
+    }
+
+    private static String describe(RuntimeException failure) {
+        return failure instanceof CallFailedException call
+                ? "the cluster can't be read: "
+                        + (call.endpointFailures().isEmpty() ? call.getMessage() : call.endpointFailures())
+                : "that of the cluster is invalid: " + failure.getMessage();
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        Optional.ofNullable(reporter).ifPresent(ConfigReporter::close);
+        caches.values().forEach(PrefixCache::close);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.pharos.recipes.internal.config;
+
+import dev.pharos.client.Client;
+import dev.pharos.recipes.session.PersistentKey;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.internal.config.ConfigQuestion;
+import dev.pharos.wire.internal.config.ConfigReport;
+import dev.pharos.wire.value.Bytes;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the report of an instance while somebody asks for it. It has a thread of its own, so that a health check that
+ * hangs doesn't keep a change from being taken back.
+ */
+final class ConfigReporter implements AutoCloseable {
+    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final long HEALTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The number of volunteers doubles this often during their time, which suits a fleet of 16,000. */
+    private static final int DOUBLINGS = 14;
+
+    private record Asked(Map<String, ConfigQuestion> questions, ConfigReport.State state) {}
+
+    private final Client client;
+    private final Bytes key;
+    private final ConfigFollower.Program program;
+    private final ScheduledExecutorService thread = ConfigFollower.newThread("pharos-config-report");
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private volatile Asked asked = new Asked(Map.of(), new ConfigReport.State(0, "", "", "", ""));
+
+    // Owned by the thread.
+    private final Map<String, Long> dueNanos = new HashMap<>();
+    private Future<?> nextLook = CompletableFuture.completedFuture(null);
+    private Bytes written = Bytes.EMPTY;
+
+    // Guarded by this.
+    private @Nullable Session session;
+    private @Nullable PersistentKey report;
+
+    ConfigReporter(Client client, String key, ConfigFollower.Program program) {
+        this.client = client;
+        this.key = Bytes.fromUtf8(key);
+        this.program = program;
+    }
+
+    /** Takes the questions for this instance, by their keys, and its state after it has seen them. */
+    void update(Map<String, ConfigQuestion> questions, ConfigReport.State state) {
+        boolean wasAsked = !asked.questions().isEmpty();
+        asked = new Asked(questions, state);
+        if ((wasAsked || !questions.isEmpty()) && isWoken.compareAndSet(false, true)) {
+            thread.execute(this::look);
+        }
+    }
+
+    private void look() {
+        isWoken.set(false);
+        nextLook.cancel(false);
+        Asked now = asked;
+        long nanos = System.nanoTime();
+        long volunteerAt = nanos + volunteerDelayNanos();
+        dueNanos.keySet().retainAll(now.questions().keySet());
+        now.questions().forEach((question, content) -> {
+            if (content.kind() == ConfigQuestion.Kind.VOLUNTEER) {
+                dueNanos.putIfAbsent(question, volunteerAt);
+            } else {
+                dueNanos.put(question, nanos);
+            }
+        });
+        answer(
+                now,
+                dueNanos.keySet().stream()
+                        .filter(question -> dueNanos.getOrDefault(question, nanos) - nanos <= 0)
+                        .sorted()
+                        .toList());
+        if (!dueNanos.isEmpty()) {
+            long delay = dueNanos.values().stream()
+                    .map(due -> due - nanos)
+                    .filter(wait -> wait > 0)
+                    .reduce(HEALTH_INTERVAL_NANOS, Math::min);
+            nextLook = thread.schedule(this::look, delay, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /**
+     * Few answer early, and the question is withdrawn when there are enough: so a large fleet writes as little as a
+     * small one (Nonnenmacher and Biersack, "Scalable feedback for large groups").
+     */
+    private static long volunteerDelayNanos() {
+        double share = 1 + Math.log(1 - ThreadLocalRandom.current().nextDouble()) / Math.log(2) / DOUBLINGS;
+        return (long) (ConfigQuestion.VOLUNTEER_TIME.toNanos() * Math.max(0, share));
+    }
+
+    private void answer(Asked now, List<String> questions) {
+        if (questions.isEmpty()) {
+            withdraw();
+            return;
+        }
+        Bytes value = new ConfigReport(
+                        program.instance(), questions, now.state(), illness().orElse(""), program.remark())
+                .encode();
+        synchronized (this) {
+            if (report == null && !thread.isShutdown()) {
+                session = Session.openRecovering(client, TTL);
+                report = PersistentKey.start(session, key, value);
+            } else if (report != null && !value.equals(written)) {
+                report.update(value);
+            }
+        }
+        written = value;
+    }
+
+    private Optional<String> illness() {
+        try {
+            return program.illness();
+        } catch (RuntimeException failure) {
+            return Optional.of("its health check has failed: " + failure);
+        }
+    }
+
+    private synchronized void withdraw() {
+        if (session != null && report != null) {
+            session.close();
+            report.close();
+        }
+        session = null;
+        report = null;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        withdraw();
+    }
+}

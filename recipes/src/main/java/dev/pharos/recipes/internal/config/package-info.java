@@ -1,0 +1,8 @@
+/**
+ * Follows the keys of shared configuration, for the recipe and for the Spring starter. A follower has one thread that
+ * applies changes, and one that reports while somebody asks.
+ */
+@NullMarked
+package dev.pharos.recipes.internal.config;
+
+import org.jspecify.annotations.NullMarked;
