@@ -9,6 +9,7 @@ import dev.pharos.cli.backup.UndoCommand;
 import dev.pharos.cli.cluster.ClusterCommand;
 import dev.pharos.cli.completion.CompletionNode;
 import dev.pharos.cli.completion.CompletionNode.Choice;
+import dev.pharos.cli.config.ConfigCommands;
 import dev.pharos.cli.operate.DoctorCommand;
 import dev.pharos.cli.operate.QuotaCommands;
 import dev.pharos.cli.operate.TopCommand;
@@ -44,6 +45,8 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
         return switch (name) {
             case "services" -> Optional.of(services());
             case "sites" -> Optional.of(sites());
+            case "config" ->
+                Optional.of(new CommandGroup(name, ConfigCommands.SUMMARY, ConfigCommands.FLAGS, ConfigCommands.all()));
             case "cluster" -> Optional.of(cluster());
             case "doctor" -> Optional.of(single(name, ServicesContext.FLAGS, new DoctorCommand()));
             case "top" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new TopCommand()));

@@ -35,6 +35,7 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("demo", "Shows how services survive the loss of members"),
             new Choice("cluster", "Runs a cluster on this machine"),
             new Choice("services", "Shows and manages services"),
+            new Choice("config", "Publishes shared configuration, and shows who runs which version"),
             new Choice("sites", "Shows the links from other sites, and drains this one"),
             new Choice("doctor", "Says what is wrong with a cluster, an agent or a data directory"),
             new Choice("top", "Shows who uses the cluster most"),

@@ -38,12 +38,20 @@ final class ArchitectureTest {
             .allow("services", sharedAnd("services.registry", "services.output"))
             .allow("services.register", sharedAnd("services.output", "services"))
             .allow("operate", sharedAnd("services"))
+            .allow("config", sharedAnd("services", "operate"))
             .allow("backup.archive", "text", "runtime")
             .allow("backup", sharedAnd("etcdutl.console", "etcdutl.datadir", "services", "operate", "backup.archive"))
             .allow("cluster", sharedAnd("etcdutl.console", "backup", "backup.archive"))
             .allow(
                     PackageMap.ENTRANCE,
-                    sharedAnd("operate", "services", "services.register", "cluster", "backup", "etcdutl.console"))
+                    sharedAnd(
+                            "operate",
+                            "services",
+                            "services.register",
+                            "cluster",
+                            "backup",
+                            "config",
+                            "etcdutl.console"))
             .allow("training", "runtime", "etcdctl", PackageMap.ENTRANCE);
 
     private static String[] sharedAnd(String... packages) {

@@ -16,6 +16,7 @@ import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.config.ConfigFolder;
 import dev.pharos.wire.proto.authpb.Permission;
 import dev.pharos.wire.proto.authpb.UserAddOptions;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleAddRequest;
@@ -56,7 +57,8 @@ public final class GrantServiceCommand implements Command {
                 Flag.strings("sites", "", "other sites in which it may call them"),
                 Flag.strings("keys", "", "prefixes that it may read and write, such as locks/orders/ for its locks"),
                 Flag.strings(
-                        "reads", "", "prefixes that it may read, such as config/orders/; an agent reads discovery/"),
+                        "reads", "", "prefixes that it may read, such as config/database; an agent reads discovery/"),
+                Flag.bool("config", "it reads its own and the shared configuration, and reports which version it runs"),
                 Flag.string(PASSWORD_FILE, "", "file with the password of a new user, created if it is missing"),
                 Flag.bool("no-password", "it logs in only with a certificate that has its name as CN"));
     }
@@ -125,6 +127,11 @@ public final class GrantServiceCommand implements Command {
         }
         grants.put(keys.typePrefix(name, DiscoveryKeys.KeyType.INSTANCE), Permission.Type.READWRITE);
         calls.forEach(other -> grants.put(keys.consumerAckPrefix(other), Permission.Type.READWRITE));
+        if (command.arguments().isTrue("config")) {
+            grants.put(ConfigFolder.DEFAULT.prefix() + "application", Permission.Type.READ);
+            grants.put(ConfigFolder.DEFAULT.prefix() + name, Permission.Type.READ);
+            grants.put(ConfigFolder.DEFAULT.reports(name), Permission.Type.READWRITE);
+        }
         values(command, "keys").forEach(prefix -> grants.put(prefix, Permission.Type.READWRITE));
         return grants;
     }

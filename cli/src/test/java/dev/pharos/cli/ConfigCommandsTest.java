@@ -1,0 +1,296 @@
+package dev.pharos.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.cache.PrefixCache;
+import dev.pharos.recipes.config.ConfigOptions;
+import dev.pharos.recipes.config.SharedConfig;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.internal.config.ConfigFolder;
+import dev.pharos.wire.internal.config.ConfigMarker;
+import dev.pharos.wire.internal.config.ConfigReport;
+import dev.pharos.wire.internal.config.ConfigState;
+import dev.pharos.wire.internal.config.ConfigVersion;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code pharos config}, with programs that follow the configuration. */
+@Timeout(180)
+final class ConfigCommandsTest {
+    @TempDir
+    private Path folder;
+
+    private OperatedCluster cluster;
+    private Client client;
+    private Path files;
+    private final List<SharedConfig<?>> instances = new ArrayList<>();
+
+    /** The values that each instance has had. It is unhealthy with 13 days. */
+    private final List<List<Integer>> seen = new ArrayList<>();
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = new OperatedCluster(folder.resolve("cluster"), 1);
+        client = cluster.connect("", 1);
+        files = Files.createDirectory(folder.resolve("files"));
+    }
+
+    @AfterEach
+    void stop() {
+        instances.forEach(SharedConfig::close);
+        cluster.close();
+    }
+
+    private void write(String name, String content) throws IOException {
+        Files.createDirectories(files.resolve(name).getParent());
+        Files.writeString(files.resolve(name), content);
+    }
+
+    private ProgramResult push(String flags) throws InterruptedException {
+        return cluster.run(("config push --yes " + files + " " + flags).strip());
+    }
+
+    private Map<String, String> stored() {
+        return client.kv()
+                .scan(Get.prefix("config/"))
+                .collect(Collectors.toMap(
+                        pair -> pair.key().toUtf8(), pair -> pair.value().toUtf8()));
+    }
+
+    private long revision() {
+        return client.kv().get(Get.key("a")).revision();
+    }
+
+    private SharedConfig<Integer> follow(String application) {
+        List<Integer> days = new CopyOnWriteArrayList<>(List.of(0));
+        SharedConfig<Integer> config = SharedConfig.open(
+                client,
+                application,
+                ConfigOptions.defaults()
+                        .withCacheFolder(folder.resolve("cache" + seen.size()))
+                        .withHealth(() -> days.get(days.size() - 1) != 13),
+                values -> values.getInt("days", 0) + values.getInt("extra", 0));
+        config.addListener(days::add);
+        instances.add(config);
+        seen.add(days);
+        return config;
+    }
+
+    @Test
+    void a_push_checks_shows_asks_and_leaves_single_keys() throws Exception {
+        client.kv().put("config/orders/password", "by hand");
+        client.kv().put("config/old.yml", "a: 1");
+        write("orders.yml", "days: [");
+        write("stock.json", "{");
+        write("README.md", "not configuration");
+        write(".github/ci.yml", "hidden: true");
+        assertThat(push("--check").err()).contains("orders.yml: line 1", "stock.json: ");
+
+        write("orders.yml", "days: 1");
+        write("stock.json", "{}");
+        Path link = Files.createSymbolicLink(files.resolve("a.yml"), Files.writeString(folder.resolve("key"), "a: 1"));
+        assertThat(push("--check").err()).contains("leads out of");
+        Files.delete(link);
+        assertThat(push("--check").out()).contains("2 files are valid", "+days: 1", "config/old.yml (deleted)");
+        assertThat(cluster.run("config push " + files).err()).contains("nothing was changed");
+        assertThat(cluster.run("config diff --exit-code " + files).status()).isOne();
+        assertThat(push("-m first --author ann").out()).contains("Published version 2");
+
+        assertThat(stored()).containsOnlyKeys("config/orders.yml", "config/stock.json", "config/orders/password");
+        assertThat(push("").out()).contains("no difference", "Nothing was published");
+        assertThat(cluster.succeed("config history")).containsPattern("(?s)2 .* ann .* first\n1 .*Written directly");
+    }
+
+    @Test
+    void versions_outlive_compaction_and_old_ones_are_deleted() throws Exception {
+        for (int days = 1; days <= ConfigState.KEPT_VERSIONS + 2; days++) {
+            write("orders.yml", "days: " + days);
+            assertThat(push("").status()).isZero();
+        }
+        client.kv().compact(client.kv().put("config/orders/days", "by hand").revision());
+
+        assertThat(client.kv().get(Get.prefix("config.history/").countOnly()).count())
+                .isEqualTo(2 * ConfigState.KEPT_VERSIONS);
+        assertThat(cluster.run("config rollback 2 --yes").err()).contains("the history has 3 to 52");
+        assertThat(cluster.succeed("config diff 3 4")).contains("-days: 3\n+days: 4");
+        cluster.succeed("config rollback --yes");
+        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 52"));
+        cluster.succeed("config rollback 5 --yes");
+        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 5"));
+        cluster.succeed("config pull --all " + folder.resolve("pulled") + " 53");
+        assertThat(folder.resolve("pulled/orders/days")).hasContent("by hand");
+    }
+
+    @Test
+    void a_pull_writes_nothing_outside_its_directory_and_asks_before_it_overwrites() throws Exception {
+        client.kv().put("config/../escape.yml", "a: 1");
+        client.kv().put("config/" + folder.resolve("escape.yml"), "a: 1");
+        client.kv().put("config/orders.yml", "a: 1");
+        write("orders.yml", "a: 2");
+
+        assertThat(cluster.run("config pull " + files).err()).contains("Overwrite the local changes of orders.yml?");
+        assertThat(cluster.succeed("config pull --yes " + files)).contains("Left out", "Pulled 1 files");
+        assertThat(folder.resolve("escape.yml")).doesNotExist();
+    }
+
+    @Test
+    void hundreds_of_files_are_one_change_however_large_they_are() throws Exception {
+        follow("app299");
+        for (int number = 0; number < 300; number++) {
+            write("app" + number + ".yml", "days: 1");
+        }
+        assertThat(push("").err()).isEmpty();
+        assertThat(client.kv()
+                        .scan(Get.prefix("config/"))
+                        .map(KeyValue::modRevision)
+                        .distinct())
+                .hasSize(1);
+        Await.until(() -> seen.get(0).contains(1));
+
+        for (int number = 0; number < 300; number++) {
+            write("app" + number + ".yml", "days: 2\nfiller: " + (number + "x").repeat(3000));
+        }
+        write("application.yml", "extra: 100");
+        assertThat(push("").err()).isEmpty();
+        assertThat(stored())
+                .hasSize(301)
+                .extractingByKey("config/app0.yml")
+                .asString()
+                .startsWith("days: 2");
+        Await.until(() -> seen.get(0).contains(102));
+        assertThat(seen.get(0)).containsExactly(0, 1, 102);
+    }
+
+    @Test
+    void a_large_push_that_dies_after_its_commit_is_in_force_and_is_completed_by_the_next() throws Exception {
+        String filler = "\n#" + "x".repeat(700_000);
+        var target = new TreeMap<>(Map.of(
+                "config/orders.yml",
+                Bytes.fromUtf8("days: 1" + filler),
+                "config/stock.yml",
+                Bytes.fromUtf8("days: 2" + filler)));
+        ConfigState.Plan plan = new ConfigState(ConfigFolder.DEFAULT, Long.MAX_VALUE - 1, Map.of(), Map.of(), Set.of())
+                .plan(target, new ConfigVersion.Origin("", "", Instant.EPOCH, "0123456789abcdef"));
+        for (TxnRequest step : plan.preparations()) {
+            client.rpc().kv().txn(step, Await.TIMEOUT).get();
+        }
+        assertThat(follow("orders").get()).isZero();
+        client.rpc().kv().txn(plan.commit(), Await.TIMEOUT).get();
+        assertThat(follow("orders").get()).isOne();
+        client.kv().put("config/stock.yml", "days: 3");
+        assertThat(follow("stock").get()).isEqualTo(3);
+
+        write("shop.yml", "days: 4");
+        assertThat(push("--no-delete").err()).isEmpty();
+        assertThat(stored())
+                .hasSize(3)
+                .containsEntry("config/orders.yml", "days: 1" + filler)
+                .containsEntry("config/stock.yml", "days: 3");
+    }
+
+    @Test
+    @Tag("long")
+    void only_the_canary_sees_a_bad_change_and_all_see_a_good_one() throws Exception {
+        write("application.yml", "days: 1");
+        push("");
+        assertThat(IntStream.range(0, 20)
+                        .map(number -> follow("app" + number % 4).get()))
+                .containsOnly(1);
+
+        write("application.yml", "days: two");
+        assertThat(push("--canary 1").err()).contains("has refused it: config/application.yml: days must be");
+        write("application.yml", "days: 13");
+        ProgramResult unhealthy = push("--canary 2");
+        assertThat(unhealthy.err()).contains("has become unhealthy");
+        assertThat(unhealthy.out()).contains("Took it back; the canaries");
+        assertThat(seen).filteredOn(days -> days.contains(13)).hasSizeBetween(1, 2);
+        assertThat(instances)
+                .allMatch(config -> config.get().equals(1) && config.problem().isEmpty());
+        assertThat(stored()).containsOnlyKeys("config/application.yml");
+
+        write("application.yml", "days: 2");
+        assertThat(push("--canary 1 --canary-time 1s").out()).contains("Published version 2");
+        Await.until(() -> seen.stream().allMatch(days -> days.contains(2)));
+        assertThat(seen).allSatisfy(days -> assertThat(days).containsOnlyOnce(2).endsWith(2));
+    }
+
+    @Test
+    @Tag("long")
+    void a_liar_can_neither_widen_a_trial_nor_volunteer_for_a_foreign_file() throws Exception {
+        follow("payments");
+        write("evil.yml", "a: 1");
+        write("payments.yml", "days: two");
+        try (PrefixCache evil = PrefixCache.open(client, "config/evil")) {
+            evil.addListener(update -> update.after().keyValues().stream()
+                    .flatMap(pair -> ConfigMarker.parse(pair.key().toUtf8()).stream())
+                    .forEach(marker -> {
+                        Bytes lie = new ConfigReport(
+                                        "x",
+                                        List.of(marker.key(), "config/payments.yml?ask-" + marker.token()),
+                                        new ConfigReport.State(0, "", "", "", ""),
+                                        "",
+                                        "")
+                                .encode();
+                        Stream.of("", "0123456789abcdef")
+                                .forEach(id -> client.kv().put(Bytes.fromUtf8("config.status/evil/" + id), lie));
+                    }));
+            assertThat(push("--canary 1").err()).contains("payments/", "has refused it");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void instances_with_narrow_grants_write_only_when_they_are_asked() throws Exception {
+        cluster.withUsers();
+        cluster.addUser("orders", "unused/");
+        cluster.succeed("services grant orders --config");
+        Client root = cluster.connect("root", 1);
+        client = cluster.connect("orders", 1);
+        follow("orders");
+        follow("orders");
+        client = root;
+        write("orders.yml", "days: 1");
+        push("");
+        long pushed = revision();
+        Await.until(() -> seen.stream().allMatch(days -> days.contains(1)));
+        root.kv().put("config/orders/days", "two");
+        Await.until(() -> instances.stream().allMatch(config -> config.problem().isPresent()));
+        assertThat(revision()).isEqualTo(pushed + 1);
+
+        Await.until(() -> cluster.succeed("config status orders")
+                        .lines()
+                        .filter(line -> line.matches("orders .* 1 +refused +config/orders/days: days must.*"))
+                        .count()
+                == 2);
+        root.kv().put("config/orders/days", "2");
+        Await.until(() -> cluster.succeed("config status application")
+                        .lines()
+                        .filter(line -> line.matches("orders .* 1\\+ +current.*"))
+                        .count()
+                == 2);
+        Await.until(() -> root.kv().get(Get.prefix("config.status/")).count() == 0);
+    }
+}
