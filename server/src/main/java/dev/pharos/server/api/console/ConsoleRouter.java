@@ -2,6 +2,7 @@ package dev.pharos.server.api.console;
 
 import dev.pharos.server.api.console.ConsoleFiles.StaticFile;
 import dev.pharos.server.api.console.page.PageException;
+import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
@@ -57,6 +58,11 @@ final class ConsoleRouter implements RequestHandler {
     }
 
     private ExchangeListener routeBelowRoot(HttpServerExchange exchange, String path) {
+        if (path.equals(API + PageRenderer.POSTED_PAGE)) {
+            ConsoleSessions.requireOwnScript(exchange);
+            requireMethod(exchange, "POST");
+            return responder.servePosted(exchange, sessions.callerOf(exchange));
+        }
         if (path.startsWith(API)) {
             requireMethod(exchange, "GET");
             return responder.servePage(exchange, path.substring(API.length()), sessions.callerOf(exchange));

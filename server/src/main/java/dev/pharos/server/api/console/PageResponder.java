@@ -8,6 +8,7 @@ import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.api.console.page.PageException;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.Viewer;
+import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.QueryParameters;
@@ -18,6 +19,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.pharospb.RenderRequest;
 import dev.pharos.wire.value.KeyRange;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ final class PageResponder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PageResponder.class.getName());
     private static final int MAX_TARGET_CHARS = 16 * 1024;
     private static final int MAX_PARAMETERS = 100;
+    private static final int MAX_BODY_BYTES = 256 * 1024;
 
     /** These have no values of keys, so they may be served while the console is off. */
     private static final List<String> PAGES_OF_COMMANDS = List.of("bundle", "doctor", "moment", "quotas", "top");
@@ -89,6 +92,37 @@ final class PageResponder implements AutoCloseable {
         PageStreams.Subscriber subscriber = streams.newSubscriber(exchange);
         serve(exchange, identified, pageQueue, (caller, viewer) -> subscriber.start(page, parameters, caller, viewer));
         return subscriber;
+    }
+
+    /** Sends the page that depends on the request's body. */
+    ExchangeListener servePosted(HttpServerExchange exchange, CompletionStage<Caller> identified) {
+        return new BodyAggregator(exchange, MAX_BODY_BYTES) {
+            @Override
+            protected void onBody(byte[] body) {
+                serve(
+                        exchange,
+                        identified,
+                        pageQueue,
+                        (caller, viewer) -> pageSender.sendJson(
+                                exchange,
+                                viewer.user(),
+                                pages.render(
+                                                PageRenderer.POSTED_PAGE,
+                                                Map.of(PageRenderer.BODY, new String(body, StandardCharsets.UTF_8)),
+                                                viewer)
+                                        .data()
+                                        .toString()),
+                        body.length);
+            }
+
+            @Override
+            protected void onTooLarge(long atLeastBytes) {
+                refuse(
+                        exchange,
+                        "",
+                        new PageException(413, "the console edits files of up to 256 KiB; use pharos config push"));
+            }
+        };
     }
 
     /** Renders a page for a gRPC call, which is audited as such. */
@@ -165,10 +199,19 @@ final class PageResponder implements AutoCloseable {
         return parameters;
     }
 
-    /** Strangers are refused before they get a place in the queue. */
     private void serve(
             HttpServerExchange exchange, CompletionStage<Caller> identified, RenderQueue queue, Answer answer) {
-        long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes();
+        serve(exchange, identified, queue, answer, 0);
+    }
+
+    /** Strangers are refused before they get a place in the queue. */
+    private void serve(
+            HttpServerExchange exchange,
+            CompletionStage<Caller> identified,
+            RenderQueue queue,
+            Answer answer,
+            long bodyBytes) {
+        long bytes = REQUEST_OVERHEAD_BYTES + 2 * exchange.headBytes() + bodyBytes;
         CompletionStage<?> unused = identified
                 .thenAccept(caller -> queue.submit(
                         Tenant.of(Viewer.of(member, caller).user(), exchange.remoteAddress()),
@@ -228,7 +271,9 @@ final class PageResponder implements AutoCloseable {
             Map<String, Object> record = new LinkedHashMap<>();
             record.put("user", user);
             record.put("address", Authenticator.addressText(exchange.remoteAddress()));
-            record.put("call", "GET " + target.substring(0, Math.min(target.length(), MAX_AUDITED_CHARS)));
+            record.put(
+                    "call",
+                    exchange.head().method() + " " + target.substring(0, Math.min(target.length(), MAX_AUDITED_CHARS)));
             record.put("result", result);
             record.values().remove("");
             AuthState auth = member.auth();

@@ -42,6 +42,8 @@ class ConsoleSecurityTest {
             "sites",
             "sites?folder=hidden",
             "leases",
+            "config",
+            "config?prefix=hidden",
             "leases?lease=1",
             "haproxy?folder=hidden",
             "access");

@@ -8,6 +8,8 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.haproxy.HaproxyTemplateMain;
+import dev.pharos.recipes.config.ConfigOptions;
+import dev.pharos.recipes.config.SharedConfig;
 import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.DistributedReadWriteLock;
 import dev.pharos.recipes.lock.DistributedSemaphore;
@@ -210,6 +212,38 @@ class ChangesTest {
         browser.awaitMatch("mishap/a is created again mishap/b stays: it was written later");
         browser.confirm("Write back");
         assertThat(List.of(shop.valueOf("mishap/a"), shop.valueOf("mishap/b"))).containsExactly("1", "2");
+    }
+
+    @Test
+    void configuration_is_checked_published_seen_to_arrive_and_rolled_back(@TempDir Path cache) throws IOException {
+        shop.client.kv().put("settings/orders.yml", "days: 1");
+        ConfigOptions options = ConfigOptions.defaults().withFolder("settings").withCacheFolder(cache);
+        try (SharedConfig<Integer> days =
+                SharedConfig.open(shop.client, "orders", options, values -> values.getInt("days", 0))) {
+            openForChanges("config?prefix=settings/&key=settings/orders.yml");
+            browser.click("Edit");
+            browser.type("Content", "days: [");
+            browser.click("Check");
+            browser.awaitText("settings/orders.yml: line 1");
+            browser.type("Content", "days: two");
+            browser.click("Check");
+            browser.type("Message", "a mistake");
+            browser.assertAccessible();
+            browser.confirm("Publish");
+
+            browser.type("Application", "orders");
+            browser.click("Ask for the status");
+            browser.awaitMatch("refused settings/orders.yml: days must be a whole number");
+            browser.awaitText("a mistake");
+            browser.click("Version 1");
+            browser.assertAccessible();
+            browser.screenshot("config");
+            browser.click("Roll back to this version");
+            browser.confirm("Publish");
+            browser.awaitMatch(" 3 current");
+            assertThat(days.get()).isOne();
+            assertThat(browser.errors()).allMatch(error -> error.contains("config-plan"));
+        }
     }
 
     @Test

@@ -24,6 +24,11 @@ public final class PageRenderer {
                             + " address window sort quick exact")
                     .split(" "));
 
+    /** The page that is asked with a POST, and the parameter in which it gets the body. */
+    public static final String POSTED_PAGE = "config-plan";
+
+    public static final String BODY = "body";
+
     /** Pages that have to look at every key say that they are incomplete after this time. */
     private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
 
@@ -34,6 +39,8 @@ public final class PageRenderer {
             Map.entry("coordination", CoordinationPage::render),
             Map.entry("keys", KeysPage::render),
             Map.entry("moment", request -> new JsonObjectBuilder()),
+            Map.entry("config", ConfigPage::render),
+            Map.entry(POSTED_PAGE, ConfigPage::plan),
             Map.entry("undo", UndoPage::render),
             Map.entry("leases", LeasesPage::render),
             Map.entry("haproxy", HaproxyPage::render),

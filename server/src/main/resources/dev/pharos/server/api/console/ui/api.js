@@ -100,6 +100,10 @@ export async function call(method, body) {
   return (await sendAsUser(`v3/${method}`, { method: 'POST', body })).json();
 }
 
+export async function post(page, body) {
+  return (await sendAsUser(`api/${page}`, { method: 'POST', body })).json();
+}
+
 export async function load(page, params, signal) {
   return (await sendAsUser(`api/${page}${queryOf(params)}`, { signal })).json();
 }

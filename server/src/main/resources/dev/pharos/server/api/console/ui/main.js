@@ -2,6 +2,7 @@
 import { logIn, logOut, usePage } from './api.js';
 import { ActionForm, ChangeDialog, Empty, Field, timeStyle } from './components.js';
 import { AccessPage } from './pages/access.js';
+import { ConfigPage } from './pages/config.js';
 import { CoordinationPage } from './pages/coordination.js';
 import { HaproxyPage } from './pages/haproxy.js';
 import { KeysPage } from './pages/keys.js';
@@ -21,6 +22,7 @@ const PAGES = {
   overview: { title: () => t('Overview'), View: OverviewPage },
   services: { title: () => t('Services'), View: ServicesPage },
   sites: { title: () => t('Sites'), View: SitesPage },
+  config: { title: () => t('Configuration'), View: ConfigPage },
   coordination: { title: () => t('Locks and elections'), View: CoordinationPage },
   keys: { title: () => t('Keys'), View: KeysPage },
   leases: { title: () => t('Leases'), View: LeasesPage },

@@ -1,0 +1,274 @@
+package dev.pharos.server.api.console.page;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.model.EncodedKeyValue;
+import dev.pharos.server.network.http.json.ProtobufJsonWriter;
+import dev.pharos.wire.internal.config.ConfigEntry;
+import dev.pharos.wire.internal.config.ConfigFolder;
+import dev.pharos.wire.internal.config.ConfigFormat;
+import dev.pharos.wire.internal.config.ConfigMarker;
+import dev.pharos.wire.internal.config.ConfigReport;
+import dev.pharos.wire.internal.config.ConfigState;
+import dev.pharos.wire.internal.config.ConfigVersion;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A folder of shared configuration: its files, versions and the reports of its readers. A change is planned here, and
+ * the browser writes it with its user's rights.
+ */
+final class ConfigPage {
+    private static final int MAX_READ_BYTES = 8 << 20;
+    private static final int MAX_PLAN_BYTES = 2 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
+    private static final int MAX_ROWS = 1000;
+    private static final int SHOWN_KEYS = 5;
+
+    private final PageRequest request;
+    private final ConfigFolder folder;
+    private long readBytes;
+
+    private ConfigPage(PageRequest request, String prefix) {
+        this.request = request;
+        this.folder = prefix.isEmpty() ? ConfigFolder.DEFAULT : new ConfigFolder(prefix);
+    }
+
+    static JsonObjectBuilder render(PageRequest request) {
+        ConfigPage page = new ConfigPage(request, request.key("prefix").toUtf8());
+        try {
+            return page.describe(page.read());
+        } catch (IllegalStateException unavailable) {
+            return new JsonObjectBuilder()
+                    .with("folder", page.folder.prefix())
+                    .with("problem", String.valueOf(unavailable.getMessage()));
+        }
+    }
+
+    /** A version is made of all files, so one who sees a part of them would record a wrong one. */
+    private ConfigState read() {
+        if (!Stream.of(folder.prefix(), folder.versions(), folder.contents())
+                .allMatch(prefix -> request.viewer().may(Access.READ, range(prefix)))) {
+            throw new IllegalStateException("this page needs the grant read on " + folder.prefix() + ", "
+                    + folder.versions() + " and " + folder.contents());
+        }
+        Set<String> contents = new HashSet<>();
+        Optional<Bytes> stop = request.keys().walk(range(folder.contents()), entry -> {
+            if (request.keys().exists(entry)) {
+                contents.add(entry.key().toUtf8());
+                readBytes += ENTRY_OVERHEAD_BYTES + entry.key().length();
+            }
+            return readBytes <= MAX_READ_BYTES;
+        });
+        ConfigState state = new ConfigState(
+                folder, request.keys().revision(), scan(folder.prefix()), scan(folder.versions()), contents);
+        if (stop.isPresent() || readBytes > MAX_READ_BYTES) {
+            throw tooLarge();
+        }
+        return state;
+    }
+
+    private static IllegalStateException tooLarge() {
+        return new IllegalStateException("that is too much for the console; use pharos config");
+    }
+
+    private static KeyRange range(String prefix) {
+        return KeyRange.prefix(Bytes.fromUtf8(prefix));
+    }
+
+    private SortedMap<String, ConfigEntry> scan(String prefix) {
+        SortedMap<String, ConfigEntry> entries = new TreeMap<>();
+        request.keys().scan(range(prefix), pair -> {
+            entries.put(pair.key().toUtf8(), new ConfigEntry(pair.value(), pair.modRevision(), pair.lease() != 0));
+            readBytes += ENTRY_OVERHEAD_BYTES + pair.encoded().length();
+            return readBytes <= MAX_READ_BYTES;
+        });
+        return entries;
+    }
+
+    private SortedMap<String, Bytes> filesOf(ConfigState state, long version) {
+        return state.filesOf(version, key -> {
+            Optional<Bytes> content = request.keys().get(Bytes.fromUtf8(key)).map(EncodedKeyValue::value);
+            readBytes += content.map(Bytes::length).orElse(0);
+            if (readBytes > 2 * MAX_READ_BYTES) {
+                throw tooLarge();
+            }
+            return content;
+        });
+    }
+
+    private JsonObjectBuilder describe(ConfigState state) {
+        JsonObjectBuilder page = new JsonObjectBuilder()
+                .with("folder", folder.prefix())
+                .with("isWritable", request.viewer().may(Access.WRITE, range(folder.prefix())))
+                .with(
+                        "files",
+                        state.files().keySet().stream()
+                                .limit(MAX_ROWS)
+                                .takeWhile(key -> !request.isFull())
+                                .map(request::counted)
+                                .toList())
+                .with("count", state.files().size())
+                .with("writtenDirectly", excerpt(state.unrecorded()))
+                .with(
+                        "versions",
+                        state.versions().descendingMap().values().stream()
+                                .limit(ConfigState.KEPT_VERSIONS)
+                                .map(version -> describe(state, version))
+                                .toList())
+                .with(
+                        "content",
+                        Optional.ofNullable(state.files().get(request.key("key").toUtf8()))
+                                .map(Bytes::toUtf8));
+        request.number("version").ifPresent(number -> {
+            if (state.versions().containsKey(number)) {
+                Long former = state.versions().lowerKey(number);
+                page.with(
+                        "changes", changes(former == null ? Map.of() : filesOf(state, former), filesOf(state, number)));
+            }
+        });
+        List<JsonObjectBuilder> instances = new ArrayList<>();
+        scan(folder.reports()).entrySet().stream()
+                .limit(MAX_ROWS)
+                .forEach(each -> ConfigReport.parse(each.getValue().value())
+                        .ifPresent(report -> instances.add(new JsonObjectBuilder()
+                                .with(
+                                        "id",
+                                        PageRequest.shorten(Bytes.fromUtf8(each.getKey()
+                                                .substring(folder.reports().length()))))
+                                .with("instance", report.instance())
+                                .with("version", state.versionOf(report.state()))
+                                .with("state", report.summary())
+                                .with("details", report.details()))));
+        return page.with("instances", instances);
+    }
+
+    private List<String> excerpt(List<String> keys) {
+        return keys.stream()
+                .limit(SHOWN_KEYS)
+                .map(key -> request.excerpt(Bytes.fromUtf8(key)))
+                .toList();
+    }
+
+    private JsonObjectBuilder describe(ConfigState state, ConfigVersion version) {
+        List<String> keys = state.changesOf(version);
+        return new JsonObjectBuilder()
+                .with("number", version.number())
+                .with("time", version.origin().time().toString())
+                .with("author", request.excerpt(Bytes.fromUtf8(version.origin().author())))
+                .with("message", request.excerpt(Bytes.fromUtf8(version.origin().message())))
+                .with("keys", excerpt(keys))
+                .with("count", keys.size());
+    }
+
+    /** Leaves out the texts once the answer is full. */
+    private List<JsonObjectBuilder> changes(Map<String, Bytes> before, Map<String, Bytes> after) {
+        return ConfigVersion.differences(before, after).stream()
+                .limit(MAX_ROWS)
+                .map(key -> {
+                    JsonObjectBuilder change =
+                            new JsonObjectBuilder().with("key", request.excerpt(Bytes.fromUtf8(key)));
+                    return request.isFull()
+                            ? change
+                            : change.with(
+                                            "before",
+                                            request.counted(before.getOrDefault(key, Bytes.EMPTY)
+                                                    .toUtf8()))
+                                    .with(
+                                            "after",
+                                            request.counted(after.getOrDefault(key, Bytes.EMPTY)
+                                                    .toUtf8()));
+                })
+                .toList();
+    }
+
+    /**
+     * Checks a change, and returns its difference and its transactions. The body has {@code prefix}, {@code message},
+     * and either {@code version}, or {@code key} with its {@code content} unless it is to be deleted.
+     */
+    static JsonObjectBuilder plan(PageRequest request) {
+        try {
+            JsonObject body =
+                    JsonParser.parseString(request.text(PageRenderer.BODY)).getAsJsonObject();
+            return new ConfigPage(request, text(body, "prefix").orElse("")).plan(body);
+        } catch (JsonParseException
+                | UnsupportedOperationException
+                | IllegalStateException
+                | IllegalArgumentException refused) {
+            throw new PageException(400, PageRequest.shorten(Bytes.fromUtf8(String.valueOf(refused.getMessage()))));
+        }
+    }
+
+    private static Optional<String> text(JsonObject body, String field) {
+        return Optional.ofNullable(body.get(field))
+                .filter(JsonElement::isJsonPrimitive)
+                .map(JsonElement::getAsString);
+    }
+
+    private JsonObjectBuilder plan(JsonObject body) {
+        ConfigState state = read();
+        SortedMap<String, Bytes> target = text(body, "version")
+                .map(Long::valueOf)
+                .map(version -> filesOf(state, version))
+                .orElseGet(() -> {
+                    String key = text(body, "key")
+                            .filter(name -> name.startsWith(folder.prefix()))
+                            .orElseThrow(
+                                    () -> new IllegalArgumentException("the key must begin with " + folder.prefix()));
+                    SortedMap<String, Bytes> files = new TreeMap<>(state.files());
+                    files.remove(key);
+                    text(body, "content").map(Bytes::fromUtf8).ifPresent(content -> {
+                        ConfigFormat.check(key, content);
+                        files.put(key, content);
+                    });
+                    return files;
+                });
+        String author =
+                request.viewer().user().isEmpty() ? "console" : request.viewer().user();
+        ConfigState.Plan plan = state.plan(
+                target,
+                new ConfigVersion.Origin(
+                        author,
+                        text(body, "message").orElse(""),
+                        Instant.now().truncatedTo(ChronoUnit.SECONDS),
+                        ConfigMarker.newToken()));
+        List<TxnRequest> transactions = Stream.concat(plan.preparations().stream(), Stream.of(plan.commit()))
+                .toList();
+        if (plan.isStaged()
+                || transactions.stream()
+                                .mapToLong(TxnRequest::getSerializedSize)
+                                .sum()
+                        > MAX_PLAN_BYTES) {
+            throw tooLarge();
+        }
+        return new JsonObjectBuilder()
+                .with("changes", changes(state.files(), target))
+                .with(
+                        "transactions",
+                        transactions.stream().map(ConfigPage::toJson).toList());
+    }
+
+    private static JsonElement toJson(TxnRequest transaction) {
+        ByteBuf json = Unpooled.buffer();
+        ProtobufJsonWriter.write(transaction, json);
+        return JsonParser.parseString(json.toString(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,144 @@
+// Shared configuration: its files, versions and readers. The server checks and plans a change, and the browser writes it.
+import { call, post } from '../api.js';
+import { toBase64, utf8 } from '../bytes.js';
+import { ActionForm, Badge, Card, Empty, Field, Incomplete, Notice, Table, Time, confirmChange } from '../components.js';
+import { Diff } from '../diff.js';
+import { linkWith } from '../route.js';
+import { t } from '../text.js';
+import { html, useState } from '../view.js';
+
+const QUESTION_SECONDS = 30;
+
+const Changes = ({ changes }) => changes.map(({ key, before, after }) => html`<div key=${key}>
+  <p class="mono">${key}</p>
+  ${before === undefined
+    ? html`<p class="muted">${t('Too large to show.')}</p>`
+    : html`<${Diff} before=${before} after=${after} label=${key} />`}
+</div>`);
+
+/** Shows the difference, and publishes it unless it has become another one meanwhile. */
+async function askToPublish(folder, change, message = '') {
+  const planWith = text => post('config-plan', { prefix: folder, message: text, ...change });
+  const { changes } = await planWith('');
+  if (!changes.length) throw new Error(t('There is no difference.'));
+  confirmChange({
+    title: t('Publish a version'),
+    submit: t('Publish'),
+    body: html`<${Changes} changes=${changes} />
+      <${Field} label=${t('Message')} hint=${t('All instances get it at once. To try it on a few first, use pharos config push --canary.')}>
+        <input name="message" defaultValue=${message} />
+      <//>`,
+    async action(fields) {
+      const plan = await planWith(fields.message);
+      let isCurrent = JSON.stringify(plan.changes) === JSON.stringify(changes);
+      for (const transaction of plan.transactions) isCurrent &&= (await call('kv/txn', transaction)).succeeded;
+      if (!isCurrent) throw new Error(t('A key has changed in the meantime, so nothing was written. Open this again.'));
+    },
+  });
+}
+
+/** It keeps the user's text while the page changes; the difference then shows what that would overwrite. */
+function Editor({ folder, name, content, onClose }) {
+  const [original] = useState(content ?? '');
+  const action = fields => askToPublish(folder, { key: name ?? folder + fields.name, content: fields.content.replaceAll('\r\n', '\n') });
+  return html`<${ActionForm} action=${action} submit=${t('Check')} onCancel=${onClose}>
+    ${!name && html`<${Field} label=${t('Name')}><input name="name" required placeholder="orders.yml" /><//>`}
+    <${Field} label=${t('Content')}><textarea name="content" rows="16" spellcheck=${false} defaultValue=${original} /><//>
+  <//>`;
+}
+
+function File({ data, name, canChange }) {
+  const [isEditing, setEditing] = useState(false);
+  return html`<${Card} title=${name} actions=${canChange && !isEditing && html`<button onClick=${() => setEditing(true)}>${t('Edit')}</button>`}>
+    <div class="card-body">
+      ${canChange && isEditing
+        ? html`<${Editor} folder=${data.folder} name=${name} content=${data.content} onClose=${() => setEditing(false)} />`
+        : html`<${Diff} before=${data.content} after=${data.content} isWhole label=${name} />
+          ${canChange && html`<${ActionForm} action=${() => askToPublish(data.folder, { key: name })} submit=${t('Delete')} isDangerous />`}`}
+    </div>
+  <//>`;
+}
+
+function Files({ data, params, canChange }) {
+  const [isCreating, setCreating] = useState(false);
+  return html`<${Card} title=${t('Files')} actions=${canChange && html`<button onClick=${() => setCreating(true)}>${t('New file')}</button>`}>
+    ${canChange && isCreating && html`<div class="card-body"><${Editor} folder=${data.folder} onClose=${() => setCreating(false)} /></div>`}
+    ${data.files.length
+      ? html`<ul class="entries">${data.files.map(key => html`<li key=${key}>
+        <a href=${linkWith({ key: key.replaceAll('%', '%25'), version: '' })} aria-current=${key === params.key ? 'true' : undefined}>
+          <span>${key.slice(data.folder.length)}</span>
+        </a>
+      </li>`)}</ul>`
+      : html`<${Empty} title=${t('There is no configuration yet')} hint=${t('To publish the files of a directory:')} command="pharos config push DIR" />`}
+    <${Incomplete} when=${data.files.length < data.count} />
+  <//>`;
+}
+
+function Versions({ data }) {
+  const names = keys => keys.map(key => key.slice(data.folder.length)).join(', ');
+  return data.versions.length > 0 && html`<${Card} title=${t('History')}>
+    ${data.writtenDirectly.length > 0 && html`<${Notice} tone="warning">${t('Written directly after the newest version: {keys}', { keys: names(data.writtenDirectly) })}<//>`}
+    <${Table} rows=${data.versions} keyOf=${version => version.number} columns=${[
+      [t('Version'), ({ number }) => html`<a href=${linkWith({ version: number, key: '' })}>${t('Version {number}', { number: `${number}` })}</a>`],
+      [t('Time'), ({ time }) => html`<${Time} millis=${Date.parse(time)} />`],
+      [t('Author'), ({ author }) => author],
+      [t('Files'), ({ keys, count }) => names(keys) + (count > keys.length ? ', …' : '')],
+      [t('Message'), ({ message }) => message],
+    ]} />
+  <//>`;
+}
+
+function Version({ data, number, canChange }) {
+  const rollBack = () => askToPublish(data.folder, { version: number }, `Roll back to version ${number}`);
+  return html`<${Card} title=${t('Version {number}', { number })}>
+    <div class="card-body">
+      <${Changes} changes=${data.changes} />
+      ${canChange && html`<${ActionForm} action=${rollBack} submit=${t('Roll back to this version')} />`}
+    </div>
+  <//>`;
+}
+
+/** Instances write their reports only while a question exists, which ends with its lease. */
+function Instances({ data, canAsk }) {
+  const ask = async ({ name }) => {
+    const { ID } = await call('lease/grant', { TTL: QUESTION_SECONDS });
+    const token = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => (byte & 15).toString(16)).join('');
+    await call('kv/put', { key: toBase64(utf8(`${data.folder}${name}/?ask-${token}`)), value: btoa('REPORT'), lease: ID });
+  };
+  const states = {
+    current: ['good', t('current')],
+    canary: ['accent', t('canary')],
+    refused: ['bad', t('refused')],
+    unhealthy: ['warning', t('unhealthy')],
+  };
+  return html`<${Card} title=${t('Instances')}>
+    ${data.instances.length > 0 && html`<${Table} rows=${data.instances} keyOf=${each => each.id} columns=${[
+      [t('Application'), ({ id }) => id.replace(/\/[^/]*$/, '')],
+      [t('Instance'), ({ instance }) => instance],
+      [t('Version'), ({ version }) => version],
+      [t('State'), ({ state }) => html`<${Badge} tone=${states[state][0]}>${states[state][1]}<//>`],
+      [t('Details'), ({ details }) => details],
+    ]} />`}
+    <div class="card-body">
+      ${canAsk
+        ? html`<${ActionForm} action=${ask} submit=${t('Ask for the status')}>
+          <${Field} label=${t('Application')} hint=${t('Its instances report here for 30 seconds. The name “application” asks all.')}>
+            <input name="name" required />
+          <//>
+        <//>`
+        : html`<${Empty} title=${t('Instances report only when they are asked')} hint=${t('Allow changes to ask them here, or run:')} command="pharos config status APPLICATION" />`}
+    </div>
+  <//>`;
+}
+
+export function ConfigPage({ data, params, canChange: isAllowed }) {
+  if (data.problem) return html`<${Notice} tone="warning">${data.problem}<//>`;
+  const canChange = isAllowed && data.isWritable;
+  const name = params.key?.replaceAll('%25', '%');
+  const detail = data.content !== undefined && name
+    ? html`<${File} key=${name} data=${data} name=${name} canChange=${canChange} />`
+    : data.changes && params.version && html`<${Version} data=${data} number=${params.version} canChange=${canChange} />`;
+  return html`<div class="keys ${detail ? 'with-key' : ''}"><${Files} data=${data} params=${params} canChange=${canChange} />${detail}</div>
+    <${Versions} data=${data} />
+    <${Instances} data=${data} canAsk=${canChange} />`;
+}
