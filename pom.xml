@@ -46,6 +46,7 @@
     <module>haproxy-template</module>
     <module>agent</module>
     <module>spring</module>
+    <module>packaging/spring-boot3</module>
     <module>testing/console-tests</module>
     <module>samples</module>
     <module>cli</module>
@@ -539,6 +540,10 @@
     <!-- mvn -Pfull verify: runs the long tests, which "mvn verify" leaves out. -->
     <profile>
       <id>full</id>
+      <modules>
+        <module>testing/spring-apps</module>
+        <module>testing/spring-tests</module>
+      </modules>
       <properties>
         <chosen.tests>(long | every-server) &amp; !nightly &amp; !campaign</chosen.tests>
         <tests.left.out>Not run: the ordinary tests (mvn verify), the static checks, and .ci/nightly.</tests.left.out>
@@ -552,6 +557,7 @@
       <id>nightly</id>
       <modules>
         <module>samples/spring</module>
+        <module>testing/spring-apps</module>
         <module>testing/spring-tests</module>
       </modules>
       <properties>

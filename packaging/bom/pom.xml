@@ -67,6 +67,11 @@
         <artifactId>spring-boot-starter-pharos</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>spring-boot3-starter-pharos</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- For tests: LocalCluster starts servers in the JVM. -->
       <dependency>
         <groupId>dev.pharos</groupId>

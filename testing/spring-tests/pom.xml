@@ -13,7 +13,7 @@
 
   <artifactId>pharos-spring-tests</artifactId>
   <name>Pharos Spring Tests</name>
-  <description>Runs the Spring Boot samples and a cluster as processes, and kills them.</description>
+  <description>Runs Spring Boot applications and a cluster as processes, and kills them.</description>
 
   <properties>
     <!-- There is nothing to ship. -->
@@ -30,6 +30,12 @@
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-cli</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -50,8 +56,8 @@
     </dependency>
     <!-- Only so that they are built first. -->
     <dependency>
-      <groupId>dev.pharos.samples</groupId>
-      <artifactId>orders</artifactId>
+      <groupId>dev.pharos.apps</groupId>
+      <artifactId>boot-3.5</artifactId>
       <version>1</version>
       <type>pom</type>
       <scope>test</scope>
@@ -63,8 +69,8 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>dev.pharos.samples</groupId>
-      <artifactId>shop</artifactId>
+      <groupId>dev.pharos.apps</groupId>
+      <artifactId>boot-4.0</artifactId>
       <version>1</version>
       <type>pom</type>
       <scope>test</scope>
@@ -76,8 +82,21 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>dev.pharos.samples</groupId>
-      <artifactId>gateway</artifactId>
+      <groupId>dev.pharos.apps</groupId>
+      <artifactId>boot-4.1</artifactId>
+      <version>1</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos.apps</groupId>
+      <artifactId>boot-4.2</artifactId>
       <version>1</version>
       <type>pom</type>
       <scope>test</scope>
@@ -104,4 +123,77 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>nightly</id>
+      <dependencies>
+        <dependency>
+          <groupId>dev.pharos.samples</groupId>
+          <artifactId>orders</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.pharos.samples</groupId>
+          <artifactId>shop</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.pharos.samples</groupId>
+          <artifactId>gateway</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.pharos.apps</groupId>
+          <artifactId>eureka</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.pharos.apps</groupId>
+          <artifactId>gateway</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

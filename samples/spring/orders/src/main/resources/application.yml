@@ -2,7 +2,7 @@ spring:
   application:
     name: orders
   config:
-    import: "optional:pharos:"
+    import: "pharos:"
 server:
   port: 0
 management:

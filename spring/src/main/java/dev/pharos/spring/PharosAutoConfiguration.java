@@ -11,15 +11,18 @@ import dev.pharos.spring.coordination.GuardedMethodPostProcessor;
 import dev.pharos.spring.coordination.Leaderships;
 import dev.pharos.spring.coordination.NamedLocks;
 import dev.pharos.spring.integration.PharosLockRegistry;
+import dev.pharos.spring.internal.actuator.OwnHealth;
 import dev.pharos.spring.internal.actuator.PharosEndpoint;
 import dev.pharos.spring.internal.actuator.PharosHealthIndicator;
-import dev.pharos.spring.internal.config.ConfigCache;
 import dev.pharos.spring.internal.config.ConfigProperties;
 import dev.pharos.spring.internal.config.ConfigRefresher;
+import dev.pharos.spring.internal.config.ImportedConfig;
 import dev.pharos.spring.internal.connection.ClientFactory;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +41,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -52,7 +56,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  */
 @AutoConfiguration(after = RefreshAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "pharos.enabled", matchIfMissing = true)
-@EnableConfigurationProperties({PharosProperties.class, ConfigProperties.class})
+@EnableConfigurationProperties({PharosProperties.class, ConfigProperties.class, ConfigProperties.Start.class})
 public final class PharosAutoConfiguration {
     /** Spring Cloud makes the bootstrap context a bean. Contexts that tests create without a start have none. */
     private static <T> @Nullable T fromBootstrap(ObjectProvider<BootstrapContext> bootstrap, Class<T> type) {
@@ -103,19 +107,16 @@ public final class PharosAutoConfiguration {
     @Bean
     @DependsOn("pharosClientFactory")
     @Nullable
-    ConfigCache pharosConfigCache(ObjectProvider<BootstrapContext> bootstrap) {
-        return fromBootstrap(bootstrap, ConfigCache.class);
+    ImportedConfig pharosImportedConfig(ObjectProvider<BootstrapContext> bootstrap) {
+        return fromBootstrap(bootstrap, ImportedConfig.class);
     }
 
     @Bean
     @ConditionalOnBean(ContextRefresher.class)
-    @ConditionalOnBooleanProperty(name = "pharos.config.watch.enabled", matchIfMissing = true)
     ConfigRefresher pharosConfigRefresher(
-            ObjectProvider<ConfigCache> cache, ContextRefresher refresher, ConfigProperties properties) {
-        return new ConfigRefresher(
-                Optional.ofNullable(cache.getIfAvailable()),
-                refresher,
-                properties.watch().delay());
+            ConfigurableApplicationContext context, ObjectProvider<ImportedConfig> config) {
+        OwnHealth own = new OwnHealth(context);
+        return new ConfigRefresher(context, Optional.ofNullable(config.getIfAvailable()), own::instance, own::illness);
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -139,6 +140,14 @@ public final class PharosAutoConfiguration {
         }
 
         @Bean
+        MeterBinder pharosConfigMetrics(ObjectProvider<ImportedConfig> config) {
+            return meters -> config.ifAvailable(imported -> Gauge.builder(
+                            "pharos.config.outdated", () -> imported.problem().isPresent() ? 1 : 0)
+                    .description("1 while the application has refused the cluster's configuration, or can't read it")
+                    .register(meters));
+        }
+
+        @Bean
         @ConditionalOnMissingBean
         DiscoveryMetrics pharosDiscoveryMetrics(ObjectProvider<MeterRegistry> registry) {
             MeterRegistry meters = registry.getIfUnique();
@@ -153,8 +162,9 @@ public final class PharosAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("pharos")
         @ConditionalOnMissingBean(name = "pharosHealthIndicator")
-        PharosHealthIndicator pharosHealthIndicator(Client client, PharosHealthIndicator.Properties properties) {
-            return new PharosHealthIndicator(client, properties);
+        PharosHealthIndicator pharosHealthIndicator(
+                Client client, PharosHealthIndicator.Properties properties, ObjectProvider<ImportedConfig> config) {
+            return new PharosHealthIndicator(client, properties, Optional.ofNullable(config.getIfAvailable()));
         }
     }
 
@@ -166,7 +176,7 @@ public final class PharosAutoConfiguration {
         PharosEndpoint pharosEndpoint(
                 ObjectProvider<DiscoveryClient> discovery,
                 ObjectProvider<PharosServiceRegistry> registry,
-                ObjectProvider<ConfigCache> config,
+                ObjectProvider<ImportedConfig> config,
                 ConfigurableListableBeanFactory beans) {
             // Asking for the lazy bean would open its session.
             return new PharosEndpoint(

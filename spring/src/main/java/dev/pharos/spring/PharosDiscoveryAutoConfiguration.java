@@ -6,6 +6,7 @@ import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.discovery.LookupProperties;
+import dev.pharos.spring.internal.discovery.OtherRegistries;
 import dev.pharos.spring.internal.discovery.PharosDiscoveryClient;
 import dev.pharos.spring.internal.discovery.PharosReactiveDiscoveryClient;
 import dev.pharos.spring.internal.discovery.WeightedLoadBalancerConfiguration;
@@ -34,7 +35,6 @@ import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplierBuilder;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
@@ -91,8 +91,8 @@ public final class PharosDiscoveryAutoConfiguration {
 
     @Bean
     PharosDiscoveryClient pharosDiscoveryClient(
-            DiscoveryClient discovery, LookupProperties lookup, ApplicationEventPublisher events) {
-        return new PharosDiscoveryClient(discovery, lookup, events);
+            DiscoveryClient discovery, LookupProperties lookup, ApplicationContext context) {
+        return new PharosDiscoveryClient(discovery, lookup, context, new OtherRegistries(context));
     }
 
     @Bean
@@ -166,6 +166,11 @@ public final class PharosDiscoveryAutoConfiguration {
                                         // The query would make every application watch all services.
                                         "spring.cloud.discovery.client.health-indicator.use-services-query",
                                         false)));
+                if (environment.getProperty("pharos.discovery.register", Boolean.class, true)) {
+                    environment
+                            .getPropertySources()
+                            .addLast(new MapPropertySource("pharosMark", OtherRegistries.MARKING_PROPERTIES));
+                }
             }
         }
     }

@@ -49,6 +49,10 @@ final class PublishedInstance {
         return true;
     }
 
+    boolean isFailing() {
+        return health == InstanceStatus.FAILING;
+    }
+
     /** Returns whether the problem changed. */
     boolean setPortProblem(String problem) {
         boolean isNew = !portProblem.equals(problem);

@@ -183,6 +183,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         return published.instance();
     }
 
+    /** Returns whether the health checks keep calls away from the instance. */
+    public synchronized boolean isFailing() {
+        return published.isFailing();
+    }
+
     public synchronized RegistrationState state() {
         if (closed) {
             return RegistrationState.CLOSED;

@@ -4,7 +4,7 @@ import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
-import dev.pharos.spring.internal.config.ConfigCache;
+import dev.pharos.spring.internal.config.ImportedConfig;
 import dev.pharos.spring.internal.registration.PharosServiceRegistry;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 public final class PharosEndpoint {
     private final ObjectProvider<DiscoveryClient> discovery;
     private final ObjectProvider<PharosServiceRegistry> registry;
-    private final ObjectProvider<ConfigCache> config;
+    private final ObjectProvider<ImportedConfig> config;
     private final Supplier<Map<String, Boolean>> leaderships;
 
     /**
@@ -30,12 +30,14 @@ public final class PharosEndpoint {
      *
      * @param services those that the application has looked up
      * @param config the imported keys, with their revisions
+     * @param configProblem why they aren't those of the cluster; empty if they are
      * @param leaderships for each election, whether this instance leads
      */
     public record Overview(
             List<OwnInstance> registrations,
             Map<String, WatchedService> services,
             Map<String, Long> config,
+            String configProblem,
             Map<String, Boolean> leaderships)
             implements OperationResponseBody {}
 
@@ -66,7 +68,7 @@ public final class PharosEndpoint {
     public PharosEndpoint(
             ObjectProvider<DiscoveryClient> discovery,
             ObjectProvider<PharosServiceRegistry> registry,
-            ObjectProvider<ConfigCache> config,
+            ObjectProvider<ImportedConfig> config,
             Supplier<Map<String, Boolean>> leaderships) {
         this.discovery = discovery;
         this.registry = registry;
@@ -87,7 +89,8 @@ public final class PharosEndpoint {
                         .map(PharosEndpoint::describe)
                         .toList(),
                 services,
-                config.stream().findFirst().map(ConfigCache::revisions).orElse(Map.of()),
+                config.stream().findFirst().map(ImportedConfig::revisions).orElse(Map.of()),
+                config.stream().findFirst().flatMap(ImportedConfig::problem).orElse(""),
                 leaderships.get());
     }
 

@@ -2,9 +2,11 @@ package dev.pharos.spring.internal.actuator;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.spring.internal.config.ImportedConfig;
 import dev.pharos.wire.error.EtcdError;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.health.contributor.Health;
@@ -18,6 +20,7 @@ import org.springframework.boot.health.contributor.Status;
 public final class PharosHealthIndicator implements HealthIndicator {
     private final Client client;
     private final Properties properties;
+    private final Optional<ImportedConfig> config;
 
     /**
      * The options of the health indicator.
@@ -32,7 +35,8 @@ public final class PharosHealthIndicator implements HealthIndicator {
             @DefaultValue("UNKNOWN") String failureStatus,
             @DefaultValue("500ms") Duration timeout) {}
 
-    public PharosHealthIndicator(Client client, Properties properties) {
+    public PharosHealthIndicator(Client client, Properties properties, Optional<ImportedConfig> config) {
+        this.config = config;
         this.client = client;
         this.properties = properties;
     }
@@ -52,6 +56,7 @@ public final class PharosHealthIndicator implements HealthIndicator {
                         .withDetail("error", String.valueOf(failure.getMessage()));
             }
         }
+        config.flatMap(ImportedConfig::problem).ifPresent(problem -> health.withDetail("config", problem));
         return health.build();
     }
 }

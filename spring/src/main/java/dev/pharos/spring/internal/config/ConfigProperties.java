@@ -29,12 +29,26 @@ public record ConfigProperties(
         @DefaultValue("data") String dataKey,
         @DefaultValue Watch watch) {
 
+    /**
+     * The start of the application.
+     *
+     * @param timeout How long the first import waits for servers that are slow to answer.
+     * @param cacheDir Folder that keeps the last good configuration; ~/.pharos/config by default, and none if empty.
+     */
+    @ConfigurationProperties("pharos.config")
+    public record Start(
+            @DefaultValue("30s") Duration timeout, @Nullable String cacheDir) {}
+
     /** The formats of Spring Cloud Consul. {@code KEY_VALUE} and {@code FILES} both read single keys and files. */
     public enum Format {
         KEY_VALUE,
         FILES,
         YAML,
-        PROPERTIES
+        PROPERTIES;
+
+        boolean isDocument() {
+            return this == YAML || this == PROPERTIES;
+        }
     }
 
     /**

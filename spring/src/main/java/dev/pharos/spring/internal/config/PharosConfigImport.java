@@ -1,18 +1,25 @@
 package dev.pharos.spring.internal.config;
 
+import dev.pharos.client.Client;
 import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.recipes.internal.config.ConfigFollower;
+import dev.pharos.recipes.internal.config.ConfigScope;
 import dev.pharos.spring.internal.connection.ClientFactory;
 import dev.pharos.spring.internal.connection.PharosProperties;
 import dev.pharos.spring.internal.connection.PharosStartupException;
+import dev.pharos.wire.internal.config.ConfigFolder;
+import dev.pharos.wire.internal.config.InvalidConfigException;
 import dev.pharos.wire.registry.SiteKeys;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.bootstrap.BootstrapContext;
@@ -38,32 +45,34 @@ final class PharosConfigImport extends ConfigDataResource {
     static final String SCHEME = "pharos:";
 
     /** A later one overrides an earlier one. */
-    private final List<ConfigContext> contexts;
+    private final List<ConfigScope> scopes;
 
     private final boolean optional;
+    private final Duration patience;
 
-    private PharosConfigImport(List<ConfigContext> contexts, boolean optional) {
+    private PharosConfigImport(List<ConfigScope> scopes, boolean optional, Duration patience) {
         super(optional);
-        this.contexts = contexts;
+        this.scopes = scopes;
         this.optional = optional;
+        this.patience = patience;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof PharosConfigImport that && contexts.equals(that.contexts);
+        return other instanceof PharosConfigImport that && scopes.equals(that.scopes);
     }
 
     @Override
     public int hashCode() {
-        return contexts.hashCode();
+        return scopes.hashCode();
     }
 
     @Override
     public String toString() {
-        return contexts.stream().map(ConfigContext::prefix).distinct().collect(Collectors.joining(", ", SCHEME, ""));
+        return scopes.stream().map(ConfigScope::prefix).distinct().collect(Collectors.joining(", ", SCHEME, ""));
     }
 
-    /** Finds the contexts of an import, once the profiles are known. */
+    /** Finds the scopes of an import, once the profiles are known. */
     static final class Resolver implements ConfigDataLocationResolver<PharosConfigImport> {
         @Override
         public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -83,21 +92,44 @@ final class PharosConfigImport extends ConfigDataResource {
             PharosProperties connection = binder.bindOrCreate("pharos", PharosProperties.class);
             ConfigProperties properties = binder.bindOrCreate("pharos.config", ConfigProperties.class);
             if (!connection.enabled() || !properties.enabled()) {
-                return List.of(new PharosConfigImport(List.of(), true));
+                return List.of(new PharosConfigImport(List.of(), true, Duration.ZERO));
             }
             ConfigurableBootstrapContext bootstrap = context.getBootstrapContext();
             bootstrap.registerIfAbsent(ClientFactory.class, registry -> new ClientFactory());
-            bootstrap.registerIfAbsent(
-                    ConfigCache.class,
-                    registry -> new ConfigCache(clientFactory(registry).create(connection, ClientMetrics.NONE)));
-            List<String> names = names(location, properties, binder);
-            String copyPrefix = copyPrefix(properties.home(), connection.site());
-            List<ConfigContext> contexts = Stream.concat(Stream.of(""), profiles.getAccepted().stream())
-                    .flatMap(profile ->
-                            names.stream().map(name -> new ConfigContext(properties, copyPrefix, name, profile)))
-                    .distinct()
-                    .toList();
-            return List.of(new PharosConfigImport(contexts, location.isOptional()));
+            ConfigProperties.Start start = binder.bindOrCreate("pharos.config", ConfigProperties.Start.class);
+            String application = StringUtils.hasText(properties.name())
+                    ? properties.name()
+                    : binder.bind("spring.application.name", String.class).orElseGet(properties::defaultContext);
+            ConfigFolder folder =
+                    new ConfigFolder(copyPrefix(properties.home(), connection.site()) + properties.prefix());
+            bootstrap.registerIfAbsent(ImportedConfig.class, registry -> {
+                Client client = clientFactory(registry).create(connection, ClientMetrics.NONE);
+                Optional<Path> copy = copyFile(start, connection, application, List.of(folder, profiles.getAccepted()));
+                ImportedConfig config =
+                        new ImportedConfig(client, new ConfigFollower(client, copy), properties, application);
+                clientFactory(registry).onFailedStart(config::onFailedStart);
+                return config;
+            });
+            List<ConfigScope> scopes = ConfigScope.all(
+                    folder,
+                    names(location, properties, application),
+                    profiles.getAccepted(),
+                    properties.profileSeparator());
+            if (!location.isOptional()) {
+                Objects.requireNonNull(bootstrap.get(ImportedConfig.class)).announce(scopes);
+            }
+            return List.of(new PharosConfigImport(scopes, location.isOptional(), start.timeout()));
+        }
+
+        private static Optional<Path> copyFile(
+                ConfigProperties.Start start, PharosProperties connection, String application, Object variant) {
+            return connection.embedded().enabled() || "".equals(start.cacheDir())
+                    ? Optional.empty()
+                    : Optional.of(ConfigFollower.copyFile(
+                            Optional.ofNullable(start.cacheDir()).map(Path::of),
+                            application,
+                            connection.endpoints(),
+                            connection.namespace() + " " + variant));
         }
 
         private static String copyPrefix(@Nullable String home, @Nullable String site) {
@@ -118,7 +150,8 @@ final class PharosConfigImport extends ConfigDataResource {
             return Objects.requireNonNull(bootstrap.get(ClientFactory.class));
         }
 
-        private static List<String> names(ConfigDataLocation location, ConfigProperties properties, Binder binder) {
+        private static List<String> names(
+                ConfigDataLocation location, ConfigProperties properties, String application) {
             String name = location.getNonPrefixedValue(SCHEME);
             if (name.contains(":") || name.startsWith("/")) {
                 throw new PharosStartupException(
@@ -127,17 +160,11 @@ final class PharosConfigImport extends ConfigDataResource {
                                 + " pharos.config.prefix.",
                         null);
             }
-            if (!name.isEmpty()) {
-                return List.of(name);
-            }
-            String application = StringUtils.hasText(properties.name())
-                    ? properties.name()
-                    : binder.bind("spring.application.name", String.class).orElseGet(properties::defaultContext);
-            return List.of(properties.defaultContext(), application);
+            return name.isEmpty() ? List.of(properties.defaultContext(), application) : List.of(name);
         }
     }
 
-    /** Reads the contexts, at the start and at each refresh. */
+    /** Reads the scopes, at the start and at each refresh. */
     static final class Loader implements ConfigDataLoader<PharosConfigImport> {
         private final Log log;
 
@@ -147,15 +174,16 @@ final class PharosConfigImport extends ConfigDataResource {
 
         @Override
         public ConfigData load(ConfigDataLoaderContext context, PharosConfigImport resource) {
-            if (resource.contexts.isEmpty()) {
+            if (resource.scopes.isEmpty()) {
                 return ConfigData.EMPTY;
             }
-            ConfigCache cache =
-                    Objects.requireNonNull(context.getBootstrapContext().get(ConfigCache.class));
-            sync(cache, resource);
+            ImportedConfig config =
+                    Objects.requireNonNull(context.getBootstrapContext().get(ImportedConfig.class));
+            read(config, resource);
             List<PropertySource<?>> all = new ArrayList<>();
             Set<PropertySource<?>> ofProfiles = new HashSet<>();
-            cache.load(resource.contexts).forEach((each, sources) -> {
+            resource.scopes.forEach(each -> {
+                List<PropertySource<?>> sources = config.sourcesOf(each);
                 all.addAll(sources);
                 if (!each.profile().isEmpty()) {
                     ofProfiles.addAll(sources);
@@ -168,29 +196,35 @@ final class PharosConfigImport extends ConfigDataResource {
                     source -> ofProfiles.contains(source) ? options.with(ConfigData.Option.PROFILE_SPECIFIC) : options);
         }
 
-        private void sync(ConfigCache cache, PharosConfigImport resource) {
+        private void read(ImportedConfig config, PharosConfigImport resource) {
             try {
-                if (!resource.optional && !cache.wasLoaded(resource.contexts) && cache.lacksCopy(resource.contexts)) {
+                boolean isFirst = config.load(resource.scopes, resource.optional, resource.patience, log::warn);
+                if (isFirst && !resource.optional && config.problem().isEmpty() && config.lacksCopy(resource.scopes)) {
                     throw new PharosStartupException(
                             "No link has copied the configuration " + resource + " yet.",
                             "Check pharos.config.home, the agents' --import-prefix, and \"pharos sites list\".",
                             null);
                 }
-                cache.sync(resource.contexts);
+            } catch (InvalidConfigException malformed) {
+                throw new PharosStartupException(
+                        "The configuration in Pharos is malformed. " + malformed.getMessage(),
+                        "Correct the value of the key, or go back with \"pharos config rollback\".",
+                        malformed);
             } catch (CallFailedException failure) {
                 String cause = failure.endpointFailures().isEmpty() ? failure.getMessage() : failure.endpointFailures();
                 String problem = "Cannot read the configuration " + resource + ": " + cause;
-                if (!resource.optional && !cache.wasLoaded(resource.contexts)) {
+                if (!resource.optional) {
                     throw new PharosStartupException(
                             problem,
                             failure.isTransient()
-                                    ? "Start the server, or correct pharos.endpoints. To start without this"
-                                            + " configuration, import optional:pharos: instead. In a test, use"
+                                    ? "There is no copy from an earlier start. Start the server, or correct"
+                                            + " pharos.endpoints. On a slow"
+                                            + " machine, raise pharos.config.timeout. In a test, use"
                                             + " @PharosTest or set pharos.enabled=false."
                                     : "Check pharos.auth.*, and that the user may read all keys with these prefixes.",
                             failure);
                 }
-                log.warn(problem + ". The application continues with the values that it has.");
+                log.warn(problem + ". The import is optional, so the application starts WITHOUT this configuration.");
             }
         }
     }

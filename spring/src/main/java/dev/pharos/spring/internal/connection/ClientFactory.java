@@ -6,6 +6,7 @@ import dev.pharos.client.metrics.ClientMetrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplicationRunListener;
@@ -23,6 +24,7 @@ public final class ClientFactory implements AutoCloseable {
 
     private final List<Client> clients = new ArrayList<>();
     private @Nullable EmbeddedServer server;
+    private volatile Consumer<Throwable> failureListener = failure -> {};
 
     /**
      * Creates a client, which connects on first use and is closed with this factory at the latest.
@@ -66,6 +68,11 @@ public final class ClientFactory implements AutoCloseable {
         return server;
     }
 
+    /** Sets what learns that the start of the application has failed. */
+    public void onFailedStart(Consumer<Throwable> listener) {
+        failureListener = listener;
+    }
+
     /** Logs where the embedded server is. It may have started before the application's logging did. */
     public synchronized void logEmbeddedServer() {
         if (server != null) {
@@ -96,6 +103,7 @@ public final class ClientFactory implements AutoCloseable {
 
         @Override
         public void failed(@Nullable ConfigurableApplicationContext context, Throwable failure) {
+            factory.failureListener.accept(failure);
             // An active context closes the factory itself, after the beans that use it.
             if (context == null || !context.isActive()) {
                 factory.close();

@@ -17,7 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("pharos.discovery")
 public record LookupProperties(
         @DefaultValue("true") boolean enabled,
-        @DefaultValue("0") int order,
+        @DefaultValue("-100") int order,
         @DefaultValue("5s") Duration timeout,
         @Nullable String cacheDir,
         @DefaultValue("true") boolean loadBalancer) {}

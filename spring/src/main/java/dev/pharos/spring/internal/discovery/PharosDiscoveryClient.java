@@ -19,13 +19,16 @@ import org.springframework.context.ApplicationEventPublisher;
 
 /**
  * Spring Cloud's discovery client. The first lookup of a service starts a watch and waits for the registry. Later ones
- * read from memory, also during an outage. It returns only instances that take calls. Thread-safe.
+ * read from memory, also during an outage. It returns only instances that take calls, with those that only {@link
+ * OtherRegistries} have. Thread-safe.
  */
 public final class PharosDiscoveryClient
         implements org.springframework.cloud.client.discovery.DiscoveryClient, AutoCloseable {
     private final DiscoveryClient discovery;
     private final LookupProperties properties;
     private final ApplicationEventPublisher events;
+    private final OtherRegistries others;
+    private final Map<String, CompletableFuture<?>> firstLookups = new ConcurrentHashMap<>();
     private final AtomicLong heartbeats = new AtomicLong();
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
 
@@ -33,7 +36,11 @@ public final class PharosDiscoveryClient
     private volatile @Nullable ServiceCatalog catalog;
 
     public PharosDiscoveryClient(
-            DiscoveryClient discovery, LookupProperties properties, ApplicationEventPublisher events) {
+            DiscoveryClient discovery,
+            LookupProperties properties,
+            ApplicationEventPublisher events,
+            OtherRegistries others) {
+        this.others = others;
         this.discovery = discovery;
         this.properties = properties;
         this.events = events;
@@ -57,6 +64,20 @@ public final class PharosDiscoveryClient
 
     CompletableFuture<List<ServiceInstance>> instances(String service) {
         ServiceView view = views.computeIfAbsent(service, this::watch);
+        if (others.isEmpty()) {
+            return ownInstances(view);
+        }
+        // While Pharos has never answered, only the first calls wait for it.
+        CompletableFuture<?> first =
+                firstLookups.computeIfAbsent(service, name -> ownInstances(view).handle((found, failure) -> true));
+        return first.thenCompose(done -> others.instances(service))
+                .thenCompose(foreign -> foreign.isEmpty()
+                        ? ownInstances(view)
+                        : CompletableFuture.completedFuture(
+                                OtherRegistries.merge(available(view), view.snapshot(), foreign)));
+    }
+
+    private CompletableFuture<List<ServiceInstance>> ownInstances(ServiceView view) {
         // Read first, so that an empty list is not from before the registry answered.
         boolean isReady = view.isReady();
         List<ServiceInstance> known = available(view);

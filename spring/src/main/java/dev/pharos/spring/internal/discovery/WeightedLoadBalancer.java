@@ -2,6 +2,7 @@ package dev.pharos.spring.internal.discovery;
 
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.ServiceLoadBalancer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ import reactor.core.publisher.Mono;
 /**
  * The load balancer of one service. Spring Cloud supplies and filters the instances, for example by hint or for a
  * retry. Among those, Pharos chooses by weight, status and zone, and skips instances whose calls keep failing.
- * Instances of other registries take turns. Thread-safe.
+ * Instances of other registries get their share of the calls in turns. Thread-safe.
  *
  * <p>The choice ignores the calls in progress, because Spring Cloud doesn't report the end of a cancelled call.
  */
@@ -76,10 +77,17 @@ final class WeightedLoadBalancer
 
     private ServiceInstance chooseAmong(List<ServiceInstance> candidates) {
         Map<String, ServiceInstance> byId = new HashMap<>();
+        List<ServiceInstance> foreign = new ArrayList<>();
         for (ServiceInstance candidate : candidates) {
             if (candidate instanceof PharosServiceInstance own) {
                 byId.put(own.getInstanceId(), own);
+            } else {
+                foreign.add(candidate);
             }
+        }
+        int position = foreign.isEmpty() ? 0 : Math.floorMod(turn.getAndIncrement(), candidates.size());
+        if (position < foreign.size()) {
+            return foreign.get(position);
         }
         return balancer.chooseAmong(instance -> byId.containsKey(instance.id()))
                 .map(chosen -> byId.get(chosen.instance().id()))

@@ -169,7 +169,7 @@ public final class PharosAutoRegistration implements AutoServiceRegistration, Sm
     }
 
     /** The web server also keeps running while Spring's tests pause a context. */
-    @Override
+    @SuppressWarnings("MissingOverride") // Spring 6 lacks this method.
     public boolean isPauseable() {
         return false;
     }

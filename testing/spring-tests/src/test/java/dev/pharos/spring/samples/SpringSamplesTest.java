@@ -6,87 +6,26 @@ import static org.awaitility.Awaitility.await;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalMemberAddress;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Two services, a gateway and three members, each a process of its own. */
 @Tag("nightly")
 @Timeout(600)
-class SpringSamplesTest {
+class SpringSamplesTest extends ProcessFixture {
     private static final String NO_RETRY = "--spring.cloud.loadbalancer.retry.enabled=false";
     private static final String OPEN = "two orders are open";
 
-    private final List<Process> processes = new ArrayList<>();
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final List<String> failures = new CopyOnWriteArrayList<>();
-    private final AtomicInteger calls = new AtomicInteger();
-    private final ScheduledExecutorService caller = Executors.newSingleThreadScheduledExecutor();
     private final List<List<String>> memberCommands = new ArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
-
-    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-    Path folder;
-
-    private record Program(Process process, Path log) {
-        String output() throws IOException {
-            return Files.readString(log, StandardCharsets.ISO_8859_1);
-        }
-
-        void awaitOutput(String text) {
-            await(text + " in " + log).until(() -> {
-                boolean wasAlive = process.isAlive();
-                boolean found = output().contains(text);
-                assertThat(found || wasAlive).as(output()).isTrue();
-                return found;
-            });
-        }
-
-        void stop() throws InterruptedException {
-            process.destroy();
-            process.waitFor();
-        }
-
-        void kill() throws InterruptedException {
-            process.destroyForcibly().waitFor();
-        }
-    }
-
-    @BeforeAll
-    static void waitPatiently() {
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(3));
-    }
-
-    @AfterEach
-    void stopAll() throws InterruptedException {
-        caller.shutdownNow();
-        for (Process process : processes) {
-            process.destroyForcibly().waitFor();
-        }
-    }
 
     @Test
     void no_call_fails_while_instances_and_members_are_restarted_and_killed() throws Exception {
@@ -183,23 +122,6 @@ class SpringSamplesTest {
         calls.incrementAndGet();
     }
 
-    private void awaitMoreCalls() {
-        int before = calls.get();
-        await().until(() -> calls.get() > before + 20);
-    }
-
-    /** Returns the body, or what went wrong. */
-    private String get(String url) {
-        try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                    .timeout(Duration.ofMinutes(1))
-                    .build();
-            return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        } catch (IOException | InterruptedException failure) {
-            return failure.toString();
-        }
-    }
-
     private List<Program> startCluster() throws IOException {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -232,22 +154,5 @@ class SpringSamplesTest {
                 "--pharos.endpoints=" + String.join(",", endpoints)));
         command.addAll(List.of(options));
         return start(command);
-    }
-
-    private Program start(List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + folder));
-        command.addAll(arguments);
-        Path log = folder.resolve(processes.size() + ".log");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        processes.add(process);
-        return new Program(process, log);
     }
 }
