@@ -172,10 +172,11 @@ public final class DataDir {
         try {
             DataDirContent content = inspect();
             requireUsable(content);
-            markFormat();
             if (content instanceof RestoredFromBackup restored) {
                 RestoredBackupImport.run(this, restored, options);
             }
+            // Only now: a backup that is refused stays as it was.
+            markFormat();
             stores().removeOthers();
             return lock;
         } catch (RuntimeException refused) {
