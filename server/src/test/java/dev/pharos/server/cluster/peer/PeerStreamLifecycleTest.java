@@ -123,12 +123,15 @@ final class PeerStreamLifecycleTest {
         try (ServerSocket peer = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             TestMember member = closing(TestMember.start(1));
             member.setMembers(2, "http://127.0.0.1:" + peer.getLocalPort());
-            for (int i = 0; i < 2; i++) {
-                Socket stream = closing(peer.accept());
-                stream.getOutputStream()
-                        .write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\n\u0007nonsense\r\n"
-                                .getBytes(StandardCharsets.US_ASCII));
-            }
+            // The other stream and the prober connect too, in any order.
+            Socket stream;
+            do {
+                stream = closing(peer.accept());
+            } while (!new String(stream.getInputStream().readNBytes(23), StandardCharsets.US_ASCII)
+                    .equals("GET /raft/stream/msgapp"));
+            stream.getOutputStream()
+                    .write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\n\u0007nonsense\r\n"
+                            .getBytes(StandardCharsets.US_ASCII));
             member.events.await("receive failed 2");
             member.events.await("lost 2 APPEND");
             assertThat(member.inbox.isEmpty()).isTrue();
