@@ -38,7 +38,7 @@ final class ArchitectureTest {
             .allow("services", sharedAnd("services.registry", "services.output"))
             .allow("services.register", sharedAnd("services.output", "services"))
             .allow("operate", sharedAnd("services"))
-            .allow("config", sharedAnd("services", "operate"))
+            .allow("config", sharedAnd("etcdutl.console", "services", "operate"))
             .allow("backup.archive", "text", "runtime")
             .allow("backup", sharedAnd("etcdutl.console", "etcdutl.datadir", "services", "operate", "backup.archive"))
             .allow("cluster", sharedAnd("etcdutl.console", "backup", "backup.archive"))
