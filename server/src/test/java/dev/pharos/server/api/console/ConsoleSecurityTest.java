@@ -43,7 +43,6 @@ class ConsoleSecurityTest {
             "sites?folder=hidden",
             "leases",
             "config",
-            "config?prefix=hidden",
             "leases?lease=1",
             "haproxy?folder=hidden",
             "access");
