@@ -88,6 +88,16 @@ public final class Client implements AutoCloseable {
         return new Client(channel.forEndpoint(endpoint), namespace, timeout, dispatcher);
     }
 
+    /**
+     * Returns a client that has the permissions of another user, and shares the connections of this one.
+     *
+     * @hidden
+     */
+    @Internal
+    public Client forUser(Credentials credentials) {
+        return new Client(channel.forLogin(ClientBuilder.toLogin(credentials)), namespace, timeout, dispatcher);
+    }
+
     public List<Endpoint> endpoints() {
         return channel.endpoints();
     }

@@ -75,7 +75,7 @@ public final class ClientBuilder {
         return this;
     }
 
-    private static Login toLogin(Credentials credentials) {
+    static Login toLogin(Credentials credentials) {
         if (credentials instanceof Credentials.UserPassword given) {
             return new Login(Optional.of(given.user()), () -> List.of(given.password()), true);
         } else if (credentials instanceof Credentials.PasswordFile given) {

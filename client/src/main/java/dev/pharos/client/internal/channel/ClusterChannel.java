@@ -62,7 +62,7 @@ public final class ClusterChannel implements AutoCloseable {
     private final AuthTokenCache authTokens;
     private final Optional<MemberSync> sync;
 
-    /** The channel that created this one for a single endpoint, and that closes it. */
+    /** The channel that created this one for a single endpoint or another user, and that closes it. */
     private final Optional<ClusterChannel> parent;
 
     private final Set<ClusterChannel> children = ConcurrentHashMap.newKeySet();
@@ -72,7 +72,8 @@ public final class ClusterChannel implements AutoCloseable {
             ConnectionOptions options,
             EventLoopGroup eventLoops,
             ConnectionFactory connectionFactory,
-            Optional<ClusterChannel> parent) {
+            Optional<ClusterChannel> parent,
+            Optional<ActiveEndpoint<GrpcConnection>> shared) {
         this.options = options;
         this.transportMetrics = connectionFactory.metrics();
         this.eventLoops = eventLoops;
@@ -81,10 +82,10 @@ public final class ClusterChannel implements AutoCloseable {
         FailoverContext failoverContext =
                 new FailoverContext(eventLoops.next(), System::nanoTime, RANDOM, options.failbackInterval());
         long rankingSeed = RANDOM.nextLong();
-        this.activeEndpoint = new ActiveEndpoint<>(
+        this.activeEndpoint = shared.orElseGet(() -> new ActiveEndpoint<>(
                 new RankedEndpoints<>(options.endpoints(), connectionFactory::create, rankingSeed),
                 failoverContext,
-                this::logOutage);
+                this::logOutage));
         this.authTokens = new AuthTokenCache(
                 options.login(),
                 request -> call(
@@ -107,6 +108,7 @@ public final class ClusterChannel implements AutoCloseable {
                     options,
                     eventLoops,
                     new ConnectionFactory(options, eventLoops, new TransportMetrics(metrics)),
+                    Optional.empty(),
                     Optional.empty());
         } catch (RuntimeException unusable) {
             eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
@@ -127,8 +129,16 @@ public final class ClusterChannel implements AutoCloseable {
             throw new IllegalArgumentException(
                     endpoint + " has no TLS, so the credentials aren't sent there; name the https endpoints instead");
         }
-        ClusterChannel child =
-                new ClusterChannel(options.withEndpoint(endpoint), eventLoops, connectionFactory, Optional.of(this));
+        return newChild(options.withEndpoint(endpoint), Optional.empty());
+    }
+
+    /** Returns a channel with another login, on the connections of this one. */
+    public ClusterChannel forLogin(ConnectionOptions.Login login) {
+        return newChild(options.withLogin(login), Optional.of(activeEndpoint));
+    }
+
+    private ClusterChannel newChild(ConnectionOptions own, Optional<ActiveEndpoint<GrpcConnection>> shared) {
+        ClusterChannel child = new ClusterChannel(own, eventLoops, connectionFactory, Optional.of(this), shared);
         children.add(child);
         if (closed) {
             child.close();
@@ -324,7 +334,9 @@ public final class ClusterChannel implements AutoCloseable {
         }
         closed = true;
         children.forEach(ClusterChannel::close);
-        activeEndpoint.close();
+        if (parent.filter(owner -> owner.activeEndpoint == activeEndpoint).isEmpty()) {
+            activeEndpoint.close();
+        }
         if (parent.isPresent()) {
             parent.get().children.remove(this);
         } else {

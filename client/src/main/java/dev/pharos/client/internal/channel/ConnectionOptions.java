@@ -83,4 +83,18 @@ public record ConnectionOptions(
                 Optional.empty(),
                 isMultiplexing);
     }
+
+    /** Returns the options for another login on the same connections, whose shared streams belong to one token. */
+    ConnectionOptions withLogin(Login other) {
+        return new ConnectionOptions(
+                endpoints,
+                tls,
+                Optional.of(other),
+                connectTimeout,
+                keepAlive,
+                messageLimits,
+                failbackInterval,
+                Optional.empty(),
+                false);
+    }
 }

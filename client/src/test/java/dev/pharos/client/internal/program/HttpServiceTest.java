@@ -1,29 +1,77 @@
 package dev.pharos.client.internal.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pharos.client.internal.program.HttpService.Reply;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class HttpServiceTest {
-    private final HttpService server = new HttpService(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            connection -> {},
-            request -> CompletableFuture.supplyAsync(
-                    () -> Reply.text(200, request.path() + " " + request.body()),
-                    CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS)));
+    private HttpService server = start(new HttpService.Limits(256, 65_536, 1 << 20, Duration.ofMinutes(1), false));
+    private final BlockingQueue<HttpService.Request> parked = new LinkedBlockingQueue<>();
 
     HttpServiceTest() throws IOException {}
+
+    private HttpService start(HttpService.Limits limits) throws IOException {
+        return new HttpService(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                HttpService.newEventLoop(),
+                limits,
+                connection -> {},
+                request -> {
+                    if (request.path().equals("/park")) {
+                        parked.add(request);
+                        return request.abandoned().thenApply(gone -> Reply.empty(200));
+                    }
+                    return CompletableFuture.supplyAsync(
+                            () -> Reply.text(
+                                    200, request.path() + " " + request.body().toUtf8()),
+                            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+                });
+    }
+
+    @Test
+    void a_waiting_request_outlasts_idle_connections_and_large_bodies_and_ends_with_its_client() throws Exception {
+        server.close();
+        server = start(new HttpService.Limits(2, 65_536, 100_000, Duration.ofMinutes(1), true));
+        HttpService.Request request;
+        try (Socket waiting = connect()) {
+            waiting.getOutputStream().write("GET /first HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            BufferedReader answer =
+                    new BufferedReader(new InputStreamReader(waiting.getInputStream(), StandardCharsets.UTF_8));
+            assertThat(answer.lines().anyMatch("/first "::equals)).isTrue();
+            waiting.getOutputStream().write("GET /park HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            request = parked.take();
+            try (Socket idle = connect();
+                    Socket greedy = connect()) {
+                assertThat(idle.getInputStream().read()).isEqualTo(-1);
+                greedy.getOutputStream()
+                        .write(("PUT / HTTP/1.1\r\n" + "a:b\r\n".repeat(1000)).getBytes(StandardCharsets.UTF_8));
+                assertThat(
+                                catchThrowable(() -> greedy.getInputStream().readAllBytes())
+                                        instanceof SocketTimeoutException)
+                        .isFalse();
+            }
+            assertThat(request.abandoned()).isNotDone();
+        }
+        request.abandoned().get(1, TimeUnit.MINUTES);
+    }
 
     @AfterEach
     void stop() {
