@@ -231,7 +231,7 @@ public final class ServiceCatalog implements AutoCloseable {
     }
 
     /** Returns the site of all services, if they are imported. */
-    Optional<SiteShare> source() {
+    public Optional<SiteShare> source() {
         return sites.source();
     }
 

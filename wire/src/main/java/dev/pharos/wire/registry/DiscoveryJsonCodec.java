@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class DiscoveryJsonCodec {
     /** Every consumer keeps the decoded values, which can take ten times as much memory. */
-    private static final int MAX_BYTES = 64 * 1024;
+    public static final int MAX_BYTES = 64 * 1024;
 
     private DiscoveryJsonCodec() {}
 
@@ -55,6 +55,9 @@ public final class DiscoveryJsonCodec {
         }
         if (!attributes.metadata().isEmpty()) {
             json.add("metadata", toJson(attributes.metadata()));
+        }
+        if (!attributes.origin().isEmpty()) {
+            json.addProperty("origin", attributes.origin());
         }
     }
 
@@ -126,7 +129,8 @@ public final class DiscoveryJsonCodec {
                 string(json, "zone").orElse(""),
                 string(json, "version").orElse(""),
                 tags,
-                entries(json.getAsJsonObject("metadata"), JsonElement::getAsString));
+                entries(json.getAsJsonObject("metadata"), JsonElement::getAsString),
+                string(json, "origin").orElse(""));
     }
 
     /**

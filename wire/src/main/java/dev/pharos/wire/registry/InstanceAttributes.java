@@ -9,8 +9,11 @@ import java.util.TreeSet;
 /**
  * Attributes by which instances are selected: zone, version, tags and metadata. An empty string means that the
  * attribute isn't set. Immutable.
+ *
+ * @param origin what an agent needs to show an instance as it was registered through Consul's or Eureka's API
  */
-public record InstanceAttributes(String zone, String version, Set<String> tags, Map<String, String> metadata) {
+public record InstanceAttributes(
+        String zone, String version, Set<String> tags, Map<String, String> metadata, String origin) {
     public static final InstanceAttributes EMPTY = new InstanceAttributes("", "", Set.of(), Map.of());
 
     /** The metadata key for the reason why health checks give the instance no calls, or fewer. */
@@ -27,24 +30,28 @@ public record InstanceAttributes(String zone, String version, Set<String> tags, 
         metadata = metadata.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(metadata));
     }
 
+    public InstanceAttributes(String zone, String version, Set<String> tags, Map<String, String> metadata) {
+        this(zone, version, tags, metadata, "");
+    }
+
     public InstanceAttributes withZone(String other) {
-        return new InstanceAttributes(other, version, tags, metadata);
+        return new InstanceAttributes(other, version, tags, metadata, origin);
     }
 
     public InstanceAttributes withVersion(String other) {
-        return new InstanceAttributes(zone, other, tags, metadata);
+        return new InstanceAttributes(zone, other, tags, metadata, origin);
     }
 
     public InstanceAttributes withTag(String tag) {
         Set<String> more = new TreeSet<>(tags);
         more.add(tag);
-        return new InstanceAttributes(zone, version, more, metadata);
+        return new InstanceAttributes(zone, version, more, metadata, origin);
     }
 
     /** Adds or replaces an entry of the metadata. */
     public InstanceAttributes with(String name, String value) {
         Map<String, String> more = new TreeMap<>(metadata);
         more.put(name, value);
-        return new InstanceAttributes(zone, version, tags, more);
+        return new InstanceAttributes(zone, version, tags, more, origin);
     }
 }
