@@ -98,6 +98,7 @@
       <modules>
         <module>eureka</module>
         <module>gateway</module>
+        <module>unchanged</module>
       </modules>
     </profile>
   </profiles>

@@ -39,6 +39,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-agent</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -183,6 +188,19 @@
         <dependency>
           <groupId>dev.pharos.apps</groupId>
           <artifactId>gateway</artifactId>
+          <version>1</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.pharos.apps</groupId>
+          <artifactId>unchanged</artifactId>
           <version>1</version>
           <type>pom</type>
           <scope>test</scope>

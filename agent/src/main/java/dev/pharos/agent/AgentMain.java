@@ -31,6 +31,8 @@ public final class AgentMain {
     public static void main(String[] arguments) throws InterruptedException {
         System.getProperties()
                 .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
+        // Consul's checks may set this header.
+        System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host,connection");
         configureLog();
         try {
             CommandLine commandLine = AgentCommand.parse(List.of(arguments));

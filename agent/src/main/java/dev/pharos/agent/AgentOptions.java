@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "pharos agent",
         description = {
-            "Serves the etcd API and DNS to the programs of this machine, and registers them; see docs/use/agent.md.",
+            "Serves DNS and the APIs of etcd, Consul and Eureka, and registers programs; see docs/use/agent.md.",
             "\"pharos agent grpc-proxy start\" and \"pharos agent gateway start\" replace those commands of etcd."
         })
 final class AgentOptions implements AgentCommand {
@@ -28,7 +28,7 @@ final class AgentOptions implements AgentCommand {
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "keeps the last known registry and the API's services")
+            description = "keeps the last known registry, and the services of Consul's API")
     Path dataDir = Path.of("default.agent");
 
     @Option(
@@ -58,8 +58,14 @@ final class AgentOptions implements AgentCommand {
     @Nullable
     String zone;
 
-    @Option(names = "--http-addr", paramLabel = "HOST:PORT", description = "loopback address of the HTTP API, or off")
+    @Option(
+            names = "--http-addr",
+            paramLabel = "HOST:PORT",
+            description = "loopback address for health and metrics, or off")
     String httpAddress = "127.0.0.1:23780";
+
+    @Mixin
+    final FrontFlags fronts = new FrontFlags();
 
     @Option(names = "--dns-addr", paramLabel = "HOST:PORT", description = "address for DNS over UDP and TCP, or off")
     String dnsAddress = "127.0.0.1:8600";
@@ -100,7 +106,7 @@ final class AgentOptions implements AgentCommand {
             names = "--dns-max-stale",
             paramLabel = "TIME",
             defaultValue = "24h",
-            description = "how long to answer while the cluster is away")
+            description = "how long DNS, Consul's and Eureka's API answer while the cluster is away")
     Duration maxStale = Duration.ZERO;
 
     @Option(names = "--dns-answer-limit", paramLabel = "NUMBER", description = "most instances in one answer")

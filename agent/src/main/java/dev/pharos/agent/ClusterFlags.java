@@ -52,17 +52,25 @@ final class ClusterFlags {
 
     /** Creates a client of the members at these URLs, which are separated by commas. */
     Client connect(String urls) {
+        return connect(urls, maxResponseBytes);
+    }
+
+    private Client connect(String urls, int maxBytes) {
         ClientBuilder builder = common.values()
                 .with("discovery-srv", "")
                 .with("endpoints", urls)
                 .builder()
                 .keepAlive(pingInterval, pingTimeout)
-                .maxResponseBytes(maxResponseBytes);
+                .maxResponseBytes(maxBytes);
         return (syncInterval.isZero() ? builder : builder.autoSyncInterval(syncInterval)).build();
     }
 
     /** Creates a client for the calls of others, which may have passwords and tokens even if the agent has no user. */
     Client connectForProxy(String urls) {
+        return connectForProxy(urls, maxResponseBytes);
+    }
+
+    Client connectForProxy(String urls, int maxBytes) {
         if (common.values().tls().isPresent()
                 && Stream.of(urls.split(",", -1))
                         .filter(url -> !url.isBlank())
@@ -70,6 +78,6 @@ final class ClusterFlags {
             throw new IllegalArgumentException("TLS options are set, but the logins of callers would be sent without"
                     + " TLS; change http:// to https:// in --endpoints, or remove the TLS options");
         }
-        return connect(urls);
+        return connect(urls, maxBytes);
     }
 }

@@ -1,5 +1,7 @@
 package dev.pharos.agent;
 
+import dev.pharos.agent.consul.ConsulApi;
+import dev.pharos.agent.consul.LocalServices;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsServer;
 import dev.pharos.agent.dns.DnsZone;
@@ -8,12 +10,14 @@ import dev.pharos.agent.dns.ServiceZone;
 import dev.pharos.agent.dns.SiteIndexes;
 import dev.pharos.agent.dns.SkyDnsPublisher;
 import dev.pharos.agent.dns.SkyDnsZone;
+import dev.pharos.agent.eureka.EurekaApi;
+import dev.pharos.agent.front.Front;
 import dev.pharos.agent.http.AgentApi;
 import dev.pharos.agent.link.ImportLink;
+import dev.pharos.agent.listen.ProxyTls;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinition;
-import dev.pharos.agent.registration.ServiceDefinition.Commands;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.program.HttpService;
@@ -35,6 +39,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,6 +49,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.xbill.DNS.Name;
 
@@ -106,14 +112,22 @@ final class NodeAgent {
         ExecutorService background =
                 Executors.newFixedThreadPool(DEREGISTERING_THREADS, new DefaultThreadFactory("deregister", true));
         own(background::shutdownNow);
-        ServiceDefinitionFolder files = own(new ServiceDefinitionFolder(
-                options.servicesDir, defaults(host, Commands.ALLOWED), discovery, failing, background));
-        ServiceDefinitionFolder saved = own(new ServiceDefinitionFolder(
-                savedDir(), defaults(host, Commands.REFUSED), discovery, failing, background));
-        saved.scan();
+        ServiceDefinitionFolder files =
+                own(new ServiceDefinitionFolder(options.servicesDir, defaults(host), discovery, failing, background));
+        Optional<LocalServices> registered = options.fronts.consulAddress.equals("off")
+                ? Optional.empty()
+                : Optional.of(own(new LocalServices(
+                        new LocalServices.Place(nodeName(), host, sites.name(), zone(), savedDir()),
+                        discovery,
+                        failing,
+                        background)));
+        if (options.fronts.ports() > 0) {
+            openFronts(urls, sites, client, registered);
+        }
 
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
-        openHttp(new AgentApi.Sources(files, saved, index, metrics, proxy));
+        openHttp(new AgentApi.Sources(
+                files, () -> registered.map(LocalServices::statuses).orElse(List.of()), index, metrics, proxy));
         Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
@@ -121,6 +135,49 @@ final class NodeAgent {
                 urls,
                 options.servicesDir + (Files.isDirectory(options.servicesDir) ? "" : ", which doesn't exist yet,"),
                 host);
+    }
+
+    private void openFronts(String urls, SiteIndexes sites, Client client, Optional<LocalServices> registered)
+            throws IOException {
+        Front.Registry registry = new Front.Registry(
+                sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale);
+        String defaultToken = options.fronts.defaultToken();
+        Client callers = options.cluster.connectForProxy(
+                urls, Math.min(options.cluster.maxResponseBytes, Front.MAX_RESPONSE_BYTES));
+        Front front = own(new Front(registry, callers, defaultToken, options.dataDir, metrics));
+        openFront(
+                front,
+                "Consul",
+                options.fronts.consulAddress,
+                () -> new ConsulApi(front, client, registered.orElseThrow()));
+        openFront(front, "Eureka", options.fronts.eurekaAddress, () -> new EurekaApi(front));
+    }
+
+    private void openFront(Front front, String product, String url, Supplier<HttpService.Handler> api)
+            throws IOException {
+        String name = product.toLowerCase(Locale.ROOT);
+        String flag = "--" + name + "-addr";
+        parts.listen(product + "'s API", flag, url.replaceFirst("^https?://", ""), address -> {
+            Optional<ProxyTls> tls = url.startsWith("https://")
+                    ? Optional.of(options.endpoint
+                            .tls(options.dataDir, address)
+                            .orElseThrow(() -> new IllegalArgumentException(
+                                    flag + " with https:// needs --cert-file and --key-file")))
+                    : Optional.empty();
+            if (tls.isEmpty() && !address.getAddress().isLoopbackAddress()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "{0} can be reached from the network without TLS; unless the cluster has users, all"
+                                + " who reach it may change everything there",
+                        flag);
+            }
+            return front.listen(
+                    name,
+                    options.fronts.ports(),
+                    address,
+                    connection -> tls.ifPresent(secure -> secure.install(connection)),
+                    api);
+        });
     }
 
     private void openHttp(AgentApi.Sources sources) throws IOException {
@@ -147,7 +204,7 @@ final class NodeAgent {
     }
 
     private Path savedDir() {
-        return options.dataDir.resolve("services");
+        return options.dataDir.resolve("consul");
     }
 
     private void lockDataDir() throws IOException {
@@ -170,8 +227,10 @@ final class NodeAgent {
         if (options.maxCopiedKeys < 0) {
             throw new IllegalArgumentException("--copy-up-to must not be negative; with 0, nothing is copied");
         }
-        // The publisher of SkyDNS records needs all services.
-        int maxCopiedKeys = options.skyDnsPublished != null ? Integer.MAX_VALUE : options.maxCopiedKeys;
+        // These list all services.
+        int maxCopiedKeys = options.skyDnsPublished != null || options.fronts.ports() > 0
+                ? Integer.MAX_VALUE
+                : options.maxCopiedKeys;
         SiteIndexes sites =
                 own(new SiteIndexes(client, Optional.ofNullable(options.site), keys, options.dataDir, maxCopiedKeys));
         sites.addMetrics(metrics);
@@ -222,11 +281,14 @@ final class NodeAgent {
                 .toList();
     }
 
-    private ServiceDefinition.Defaults defaults(String host, Commands commands) {
-        InstanceAttributes attributes = InstanceAttributes.EMPTY
-                .withZone(Objects.requireNonNullElse(options.zone, ""))
-                .with(ServiceIndex.NODE, nodeName());
-        return new ServiceDefinition.Defaults(host, attributes, commands);
+    private ServiceDefinition.Defaults defaults(String host) {
+        InstanceAttributes attributes =
+                InstanceAttributes.EMPTY.withZone(zone()).with(ServiceIndex.NODE, nodeName());
+        return new ServiceDefinition.Defaults(host, attributes);
+    }
+
+    private String zone() {
+        return Objects.requireNonNullElse(options.zone, "");
     }
 
     private Optional<EtcdProxy> openEndpoint(String urls) throws IOException {

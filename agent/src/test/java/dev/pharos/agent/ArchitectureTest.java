@@ -13,11 +13,24 @@ final class ArchitectureTest {
             .allow("link")
             .allow("relay")
             .allow("listen")
+            .allow("front")
+            .allow("consul", "front", "registration")
+            .allow("eureka", "front")
             .allow("view", "relay")
             .allow("watch", "relay")
             .allow("proxy", "relay", "listen", "view", "watch")
             .allow("http", "dns", "registration", "listen", "proxy")
-            .allow(PackageMap.ENTRANCE, "dns", "registration", "link", "listen", "proxy", "http");
+            .allow(
+                    PackageMap.ENTRANCE,
+                    "dns",
+                    "registration",
+                    "link",
+                    "listen",
+                    "proxy",
+                    "http",
+                    "front",
+                    "consul",
+                    "eureka");
 
     @Test
     void the_agent_follows_the_architecture_rules() {

@@ -8,7 +8,6 @@ import dev.pharos.server.embedded.LocalCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,25 +50,9 @@ class OtherResolversTest {
     @Test
     @Tag("nightly")
     void the_answers_are_those_of_consul(@TempDir Path folder) throws Exception {
-        Optional<String> program = TestAgent.findProgram("consul");
-        Assumptions.assumeTrue(program.isPresent(), "this test needs Consul 1.7 in PATH; conda-forge has it");
         TestAgent consul = TestAgent.in(folder.resolve("consul"));
         TestAgent agent = TestAgent.in(folder);
-        Process process = new ProcessBuilder(
-                        program.get(),
-                        "agent",
-                        "-dev",
-                        "-bind=127.0.0.1",
-                        "-dns-port=" + consul.dnsPort(),
-                        "-http-port=" + consul.httpPort(),
-                        "-grpc-port=-1",
-                        "-server-port=" + TestAgent.freePort(),
-                        "-serf-lan-port=" + TestAgent.freePort(),
-                        "-serf-wan-port=-1",
-                        "-hcl=disable_update_check=true")
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("consul.log").toFile())
-                .start();
+        Process process = TestAgent.startConsul(folder, consul.dnsPort(), consul.httpPort());
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {
             INSTANCES.forEach(instance -> registerWithBoth(instance, client, consul));

@@ -184,6 +184,7 @@ final class ProxySecurityTest {
 
     @Test
     void the_certificate_of_the_agent_is_no_user_for_its_callers() throws Exception {
+        ApiClient consul = ApiClient.consul();
         issue("member");
         issue("root");
         String url = "https://127.0.0.1:" + TestAgent.freePort();
@@ -213,6 +214,20 @@ final class ProxySecurityTest {
             assertThatThrownBy(() -> local.put("app/a", "2")).hasMessageContaining("user name is empty");
             assertThatThrownBy(() -> local.getSerializable("app/a")).hasMessageContaining("user name is empty");
             assertThat(local.as("root").get("app/a")).isEqualTo("1");
+
+            AgentLifecycle agent = TestAgent.in(folder.resolve("agent"))
+                    .start(
+                            url,
+                            consul.flag(),
+                            file("cacert", "ca.crt"),
+                            file("cert", "root.crt"),
+                            file("key", "root.key"));
+            try (agent) {
+                TestAgent.await(() -> assertThat(
+                                consul.as("root:secret").get("kv/app/a?raw").body())
+                        .isEqualTo("1"));
+                assertThat(consul.get("kv/app/a").status()).isEqualTo(403);
+            }
         }
     }
 

@@ -98,7 +98,7 @@ class RegistrationTest {
     }
 
     @Test
-    void the_api_refuses_what_is_invalid_or_dangerous() throws Exception {
+    void an_invalid_file_is_listed_with_its_mistake() throws Exception {
         TestAgent agent = TestAgent.in(folder);
         Map<String, String> refusals = Map.of(
                 "{}",
@@ -115,25 +115,15 @@ class RegistrationTest {
                 "HOST:PORT",
                 "{port: 1, checks: [{http: 'ftp://x'}]}",
                 "ftp",
-                "{port: 1, checks: [{command: [touch, x]}]}",
-                "only allowed in the files",
                 "[".repeat(60_000),
                 "neither YAML nor JSON");
         AgentLifecycle running = agent.start(cluster.endpoint());
         try (running) {
             for (Map.Entry<String, String> refusal : refusals.entrySet()) {
-                assertThat(agent.call("PUT", "/v1/services/bad", refusal.getKey())
-                                .body())
-                        .contains(refusal.getValue());
+                agent.define(refusal.getKey().hashCode() + ".yaml", refusal.getKey());
             }
-            assertThat(agent.call("PUT", "/v1/services/..%2Fescape", "port: 1").statusCode())
-                    .isEqualTo(400);
-            assertThat(agent.call("PUT", "/v1/services/web", "port: 1", "Origin", "https://evil.example")
-                            .statusCode())
-                    .isEqualTo(403);
-            assertThat(agent.call("DELETE", "/v1/services/web", "").statusCode())
-                    .isEqualTo(404);
-            assertThat(agent.call("GET", "/v1/services", "").body()).isEqualTo("[]\n");
+            TestAgent.await(() ->
+                    assertThat(agent.call("GET", "/v1/services", "").body()).contains(refusals.values()));
         }
     }
 
@@ -141,29 +131,30 @@ class RegistrationTest {
     void programs_stay_registered_and_up_through_a_kill_and_a_restart_of_the_agent() throws Exception {
         TestAgent agent = TestAgent.in(folder);
         List<String> values = new CopyOnWriteArrayList<>();
-        Process process = agent.startProcess(cluster.endpoint());
+        ApiClient consul = ApiClient.consul();
+        Process process = agent.startProcess(cluster.endpoint(), consul.flag());
         Watcher watcher = record("steady", values);
         try (watcher;
                 ServerSocket program = program()) {
             agent.define("steady.json", "{\"id\": \"file\", \"port\": 1, \"checks\": [{\"command\": [\"true\"]}]}");
-            TestAgent.await(() -> assertThat(agent.call("PUT", "/v1/services/steady", "port: " + program.getLocalPort())
-                            .statusCode())
-                    .isEqualTo(202));
+            TestAgent.await(() -> consul.put(
+                    "agent/service/register",
+                    "{'Name':'steady','Port':2,'Check':{'TCP':'127.0.0.1:%d','Interval':'1s','Status':'passing'}}"
+                            .formatted(program.getLocalPort())));
             TestAgent.await(() -> assertThat(values).hasSize(2));
             assertThat(agent.startProcess(cluster.endpoint()).waitFor()).isEqualTo(1);
             assertThat(folder.resolve("log")).content().contains("another agent uses");
 
             process.destroyForcibly().waitFor();
-            process = agent.startProcess(cluster.endpoint());
+            process = agent.startProcess(cluster.endpoint(), consul.flag());
             TestAgent.await(() -> assertThat(values).hasSize(4));
             process.destroy();
             process.waitFor();
-            process = agent.startProcess(cluster.endpoint());
+            process = agent.startProcess(cluster.endpoint(), consul.flag());
             TestAgent.await(() -> assertThat(values).hasSize(6));
             assertThat(values).allMatch(value -> value.contains("\"status\":\"up\""));
 
-            assertThat(agent.call("DELETE", "/v1/services/steady", "").statusCode())
-                    .isEqualTo(202);
+            TestAgent.await(() -> consul.put("agent/service/deregister/steady", ""));
             agent.awaitAnswer("steady.service.pharos", Type.SRV, "1 100 1 7f000001.addr.dc1.pharos.");
         } finally {
             process.destroyForcibly().waitFor();

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Assumptions;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -172,5 +173,32 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
                 .filter(Files::isExecutable)
                 .map(Path::toString)
                 .findFirst();
+    }
+
+    /** Skips the test if a program is missing. */
+    static String requireProgram(String name) {
+        Optional<String> program = findProgram(name);
+        Assumptions.assumeTrue(program.isPresent(), "this test needs " + name + " in PATH; .ci/nightly installs it");
+        return program.get();
+    }
+
+    /** Starts Consul 1.7, on a node with the same name as the agent's. */
+    static Process startConsul(Path folder, int dnsPort, int httpPort) throws IOException {
+        return new ProcessBuilder(
+                        requireProgram("consul"),
+                        "agent",
+                        "-dev",
+                        "-node=box",
+                        "-bind=127.0.0.1",
+                        "-dns-port=" + dnsPort,
+                        "-http-port=" + httpPort,
+                        "-grpc-port=-1",
+                        "-server-port=" + freePort(),
+                        "-serf-lan-port=" + freePort(),
+                        "-serf-wan-port=-1",
+                        "-hcl=disable_update_check=true")
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("consul.log").toFile())
+                .start();
     }
 }

@@ -31,7 +31,7 @@ public final class PharosProgram extends CommandLineProgram {
     /** All commands. The launcher runs the first three and {@code help} without this program. */
     public static final List<Choice> COMMANDS = List.of(
             new Choice("server", "Starts a member"),
-            new Choice("agent", "Serves this machine with DNS, a local etcd endpoint and registration"),
+            new Choice("agent", "Serves DNS and the APIs of etcd, Consul and Eureka, and registers programs"),
             new Choice("demo", "Shows how services survive the loss of members"),
             new Choice("cluster", "Runs a cluster on this machine"),
             new Choice("services", "Shows and manages services"),

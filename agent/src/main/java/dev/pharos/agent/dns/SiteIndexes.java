@@ -5,6 +5,7 @@ import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.internal.program.ProgramMetrics.Sample;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
 import dev.pharos.wire.registry.DiscoveryKeys;
@@ -80,7 +81,7 @@ public final class SiteIndexes implements AutoCloseable {
         }
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
@@ -92,7 +93,13 @@ public final class SiteIndexes implements AutoCloseable {
         return Optional.ofNullable(imported.get(site));
     }
 
-    private Stream<SiteLink> links() {
+    /** Returns all services of a site, if its whole registry is copied. */
+    public Optional<ServiceCatalog> catalog(String site) {
+        return (site.equals(name) ? Optional.of(local) : imported(site))
+                .flatMap(index -> index.followed().catalog());
+    }
+
+    public Stream<SiteLink> links() {
         return linkKeys.stream().flatMap(cache -> links.stream().map(link -> link.seenAfter(cache.age())));
     }
 

@@ -25,9 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The HTTP API for the programs on this machine. It has no users, so it only listens on loopback. Thread-safe. */
+/**
+ * Shows the health, the metrics and the registrations of the agent. It has no users, so it only listens on loopback.
+ * Thread-safe.
+ */
 public final class AgentApi implements AutoCloseable {
     private static final String SERVICES = "/v1/services";
     private static final int THREADS = 4;
@@ -45,15 +49,15 @@ public final class AgentApi implements AutoCloseable {
             new DefaultThreadFactory("api", true));
 
     /**
-     * What the API shows and changes.
+     * What the API shows.
      *
-     * @param files the definitions of the operator, which it only lists
-     * @param saved the definitions that it has been given
+     * @param files the definitions of the operator
+     * @param registered gives those that have come through Consul's API
      * @param index the services of this agent's own site
      */
     public record Sources(
             ServiceDefinitionFolder files,
-            ServiceDefinitionFolder saved,
+            Supplier<List<ServiceDefinitionFolder.Status>> registered,
             ServiceIndex index,
             ProgramMetrics metrics,
             Optional<EtcdProxy> proxy) {
@@ -82,7 +86,7 @@ public final class AgentApi implements AutoCloseable {
         }
 
         private Stream<ServiceDefinitionFolder.Status> statuses() {
-            return Stream.concat(files.statuses().stream(), saved.statuses().stream());
+            return Stream.concat(files.statuses().stream(), registered.get().stream());
         }
 
         private double registryAgeSeconds() {
@@ -111,43 +115,22 @@ public final class AgentApi implements AutoCloseable {
     }
 
     private Reply reply(Request request) {
-        String path = request.path();
-        boolean isService = path.startsWith(SERVICES + "/");
-        String label = isService ? path.substring(SERVICES.length() + 1) : "";
-        try {
-            return switch (request.method() + " " + (isService ? SERVICES + "/NAME" : path)) {
-                case "GET /health" -> health();
-                case "GET /metrics" -> metrics();
-                case "GET " + SERVICES -> list();
-                case "PUT " + SERVICES + "/NAME" -> put(label, request.body());
-                case "DELETE " + SERVICES + "/NAME" ->
-                    sources.saved().delete(label)
-                            ? Reply.text(202, "deregistering " + label)
-                            : Reply.text(
-                                    404,
-                                    label + " wasn't registered through this API; if a file defines it, remove that");
-                default ->
-                    Reply.text(
-                            404,
-                            "this API has GET /health, GET /metrics, GET /v1/services,"
-                                    + " and PUT and DELETE /v1/services/NAME");
-            };
-        } catch (IllegalArgumentException invalid) {
-            return Reply.text(400, String.valueOf(invalid.getMessage()));
-        } catch (IOException failure) {
-            return Reply.text(500, "can't save the change in the agent's --data-dir: " + failure);
-        }
-    }
-
-    private Reply put(String label, String definition) throws IOException {
-        sources.saved().put(label, definition);
-        return Reply.text(202, "saved " + label + "; GET /v1/services shows its state");
+        return switch (request.method() + " " + request.path()) {
+            case "GET /health" -> health();
+            case "GET /metrics" -> metrics();
+            case "GET " + SERVICES -> list();
+            default ->
+                Reply.text(
+                        404,
+                        "this API has GET /health, /metrics and /v1/services; programs register with a"
+                                + " file, or at --consul-addr");
+        };
     }
 
     private Reply list() {
         JsonArray services = new JsonArray();
         sources.files().statuses().forEach(status -> services.add(toJson(status, "file")));
-        sources.saved().statuses().forEach(status -> services.add(toJson(status, "api")));
+        sources.registered().get().forEach(status -> services.add(toJson(status, "consul")));
         return Reply.json(
                 200,
                 new GsonBuilder()

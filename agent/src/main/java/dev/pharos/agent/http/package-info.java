@@ -1,5 +1,5 @@
 /**
- * The agent's HTTP API: registration, health and metrics.
+ * The agent's HTTP API: its health, its metrics, and the state of its registrations.
  *
  * <p>Threads: requests run on the threads {@code http}.
  */

@@ -44,7 +44,7 @@ public final class FailingInstances {
     }
 
     /** Notes the status that the checks have given an instance. */
-    void set(ServiceInstance instance, String reason) {
+    public void set(ServiceInstance instance, String reason) {
         if (instance.status() == InstanceStatus.FAILING) {
             failures.put(Key.of(instance), new Failure(instance.host(), reason, Instant.MAX));
         } else {
@@ -53,7 +53,7 @@ public final class FailingInstances {
     }
 
     /** The registry may not learn of the deregistration for a while, so a failing instance stays ruled out. */
-    void onDeregistered(ServiceInstance instance) {
+    public void onDeregistered(ServiceInstance instance) {
         failures.computeIfPresent(
                 Key.of(instance), (key, last) -> new Failure(last.host(), last.reason(), Instant.now()));
     }

@@ -9,7 +9,6 @@ import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -117,11 +116,7 @@ final class RegisteredProgram {
         Registration current = registration;
         return current == null
                 ? new ServiceDefinitionFolder.Status(label, Optional.empty(), "checking", error)
-                : new ServiceDefinitionFolder.Status(
-                        label,
-                        Optional.of(current.instance()),
-                        current.state().name().toLowerCase(Locale.ROOT),
-                        error.isEmpty() ? current.problem() : error);
+                : ServiceDefinitionFolder.Status.of(label, current, error);
     }
 
     /** Stops the checks. The instance stays registered until its lease expires. */

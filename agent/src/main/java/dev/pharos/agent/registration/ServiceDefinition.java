@@ -32,19 +32,13 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
     private static final int MAX_CHECKS = 10;
     private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
-    /** Whether a definition may run commands as the agent's user. */
-    public enum Commands {
-        ALLOWED,
-        REFUSED
-    }
-
     /**
      * What holds for all definitions of a folder.
      *
      * @param host the address of this machine
      * @param attributes those of an instance whose definition has none
      */
-    public record Defaults(String host, InstanceAttributes attributes, Commands commands) {}
+    public record Defaults(String host, InstanceAttributes attributes) {}
 
     /**
      * Parses a definition.
@@ -67,7 +61,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         ServiceInstance instance = validate(request);
         // The check goes to the address that others get, so it also fails if the program only listens on loopback.
         List<HealthCheck> checks = fields.has("checks")
-                ? checks(fields.list("checks"), defaults.commands())
+                ? checks(fields.list("checks"))
                 : List.of(HealthCheck.tcp(instance.host(), instance.port()));
         return new ServiceDefinition(request, checks);
     }
@@ -134,14 +128,14 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
                 Instant.EPOCH);
     }
 
-    private static List<HealthCheck> checks(List<?> items, Commands commands) {
+    private static List<HealthCheck> checks(List<?> items) {
         Map<String, HealthCheck> checks = new LinkedHashMap<>();
         for (Object item : items) {
             Fields fields = new Fields(
                     item,
                     "check " + (checks.size() + 1),
                     Stream.concat(PROBES.stream(), CHECK_FIELDS.stream()).toList());
-            HealthCheck check = probe(fields, commands);
+            HealthCheck check = probe(fields);
             check = check.withInterval(fields.duration("interval").orElse(check.interval()))
                     .withTimeout(fields.duration("timeout").orElse(check.timeout()))
                     .withRise(fields.number("rise").orElse(check.rise()))
@@ -156,7 +150,7 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         return List.copyOf(checks.values());
     }
 
-    private static HealthCheck probe(Fields fields, Commands commands) {
+    private static HealthCheck probe(Fields fields) {
         List<String> kinds = PROBES.stream().filter(fields::has).toList();
         if (kinds.size() != 1) {
             throw new IllegalArgumentException(
@@ -164,10 +158,6 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
         }
         String kind = kinds.get(0);
         if (kind.equals("command")) {
-            if (commands == Commands.REFUSED) {
-                throw new IllegalArgumentException(
-                        "checks with a command are only allowed in the files of --services-dir");
-            }
             return HealthCheck.command(fields.texts(kind).toArray(String[]::new));
         }
         String target = fields.text(kind).orElse("");

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.discovery.DiscoveryClient;
-import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.discovery.registration.Registration;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,8 +37,6 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(ServiceDefinitionFolder.class.getName());
     private static final Pattern FILE_NAME = Pattern.compile("([^.].*)\\.(?:yaml|yml|json)");
-    private static final Pattern LABEL = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
-    private static final int MAX_DEFINITIONS = 1000;
 
     private final Path folder;
     private final ServiceDefinition.Defaults defaults;
@@ -64,7 +63,16 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
      * @param state {@code invalid}, {@code checking}, or the state of its registration
      * @param problem for people; empty if all is well
      */
-    public record Status(String label, Optional<ServiceInstance> instance, String state, String problem) {}
+    public record Status(String label, Optional<ServiceInstance> instance, String state, String problem) {
+        /** Describes a registration. An error that isn't empty takes the place of its own problem. */
+        public static Status of(String label, Registration registration, String error) {
+            return new Status(
+                    label,
+                    Optional.of(registration.instance()),
+                    registration.state().name().toLowerCase(Locale.ROOT),
+                    error.isEmpty() ? registration.problem() : error);
+        }
+    }
 
     /**
      * Creates the folder's owner; {@link #scan} reads it.
@@ -190,39 +198,6 @@ public final class ServiceDefinitionFolder implements AutoCloseable {
 
     private static String labelOf(String fileName) {
         return fileName.substring(0, fileName.lastIndexOf('.'));
-    }
-
-    /**
-     * Writes a definition durably, and starts to register it.
-     *
-     * @throws IllegalArgumentException if the label or the text is invalid, or the folder is full
-     */
-    public synchronized void put(String label, String text) throws IOException {
-        Path file = fileOf(label);
-        ServiceDefinition unused = ServiceDefinition.parse(text, label, defaults);
-        if (definitions.size() >= MAX_DEFINITIONS && !Files.exists(file)) {
-            throw new IllegalArgumentException("this agent has " + MAX_DEFINITIONS + " services already; delete some");
-        }
-        DurableFiles.replace(file, text);
-        scan();
-    }
-
-    /**
-     * Deletes a definition that {@link #put} has written, and starts to deregister it. Returns whether there was one.
-     */
-    public synchronized boolean delete(String label) throws IOException {
-        boolean existed = Files.deleteIfExists(fileOf(label));
-        DurableFiles.syncFolder(folder);
-        scan();
-        return existed;
-    }
-
-    private Path fileOf(String label) {
-        if (!LABEL.matcher(label).matches()) {
-            throw new IllegalArgumentException(
-                    "the last part of the path must have up to 100 letters, digits, dots, hyphens and underscores");
-        }
-        return folder.resolve(label + ".yaml");
     }
 
     public synchronized List<Status> statuses() {

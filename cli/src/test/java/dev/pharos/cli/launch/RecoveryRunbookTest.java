@@ -46,13 +46,15 @@ class RecoveryRunbookTest {
         run("bin/pharos cluster start --secure -- --bcrypt-cost=4");
         judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(40));
         kv = judge.client().kv().withTimeout(Duration.ofSeconds(30));
+        run("mkdir services.d && echo 'port: 9001' >services.d/orders.yaml");
         shell.background(
                 "agent",
                 "bin/pharos agent --advertise-host 127.0.0.1 --data-dir agent/data --listen-addr off"
+                        + " --services-dir services.d"
                         + " --http-addr 127.0.0.1:"
                         + agentPort + " --dns-addr 127.0.0.1:" + dnsPort);
-        run("curl -sf --retry 30 --retry-connrefused --retry-delay 1 -X PUT localhost:" + agentPort
-                + "/v1/services/orders -d 'port: 9001' || { cat agent/log; false; }");
+        run("curl -sf --retry 30 --retry-connrefused --retry-delay 1 localhost:" + agentPort
+                + "/health || { cat agent/log; false; }");
     }
 
     @AfterEach

@@ -1,0 +1,51 @@
+package dev.pharos.agent;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The flags of Consul's and Eureka's API. */
+final class FrontFlags {
+    @Option(
+            names = "--consul-addr",
+            paramLabel = "HOST:PORT",
+            description = "address for Consul's API, such as 127.0.0.1:8500; with https://, it uses --cert-file")
+    String consulAddress = "off";
+
+    @Option(
+            names = "--eureka-addr",
+            paramLabel = "HOST:PORT",
+            description = "address for Eureka's API, such as :8761; also with https://")
+    String eurekaAddress = "off";
+
+    @Option(
+            names = "--default-token-file",
+            paramLabel = "FILE",
+            description = "has NAME:PASSWORD of the user that stands for callers of these APIs who name none")
+    @Nullable
+    Path defaultTokenFile;
+
+    /** Returns how many of the two are on. */
+    int ports() {
+        return (consulAddress.equals("off") ? 0 : 1) + (eurekaAddress.equals("off") ? 0 : 1);
+    }
+
+    /** Returns an empty text if there is none. */
+    String defaultToken() throws IOException {
+        if (defaultTokenFile == null) {
+            return "";
+        }
+        String token;
+        try {
+            token = Files.readString(defaultTokenFile).lines().findFirst().orElse("");
+        } catch (IOException unreadable) {
+            throw new IOException("can't read --default-token-file: " + unreadable, unreadable);
+        }
+        if (token.indexOf(':') < 1) {
+            throw new IOException("the first line of " + defaultTokenFile + " must be NAME:PASSWORD of a user");
+        }
+        return token;
+    }
+}

@@ -1,0 +1,120 @@
+package dev.pharos.agent.consul;
+
+import static dev.pharos.agent.front.JsonBuilder.object;
+
+import com.google.gson.JsonObject;
+import dev.pharos.agent.front.JsonBuilder;
+import dev.pharos.agent.front.JsonFields;
+import dev.pharos.agent.front.RefusedException;
+import dev.pharos.discovery.health.probe.Health;
+import dev.pharos.wire.registry.InstanceStatus;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a health check.
+ *
+ * @param type such as {@code ttl} or {@code http}
+ * @param isOfNode whether it counts for all services of its node
+ */
+record Check(String id, String name, String notes, String type, Health health, String output, boolean isOfNode) {
+    static final String MAINTENANCE = "maintenance";
+
+    /** A node is listed as long as it has instances, so this check always passes. */
+    static final Check NODE_ALIVE =
+            new Check("serfHealth", "Serf Health Status", "", "", Health.PASSING, "Agent alive and reachable", true);
+
+    private static final int MAX_OUTPUT_LENGTH = 4096;
+
+    /** @param serviceId empty for the node */
+    static Check maintenance(String serviceId, String reason) {
+        boolean isOfNode = serviceId.isEmpty();
+        String notes = reason.isEmpty()
+                ? "Maintenance mode is enabled for this " + (isOfNode ? "node" : "service")
+                        + ", but no reason was provided. This is a default message."
+                : reason;
+        return isOfNode
+                ? new Check("_node_maintenance", "Node Maintenance Mode", notes, MAINTENANCE, Health.FAILING, "", true)
+                : new Check(
+                        "_service_maintenance:" + serviceId,
+                        "Service Maintenance Mode",
+                        notes,
+                        MAINTENANCE,
+                        Health.FAILING,
+                        "",
+                        false);
+    }
+
+    static Health parseStatus(String status) {
+        return Stream.of(Health.values())
+                .filter(health -> statusOf(health).equals(status))
+                .findFirst()
+                .orElseThrow(() -> new RefusedException(
+                        400, "Invalid check status: '" + status + "'; use passing, warning or critical"));
+    }
+
+    static String statusOf(Health health) {
+        return switch (health) {
+            case PASSING -> "passing";
+            case DEGRADED -> "warning";
+            case FAILING -> "critical";
+        };
+    }
+
+    /** Returns the status that an instance with these checks has in the registry. */
+    static InstanceStatus worstOf(List<Check> checks) {
+        return checks.stream()
+                .map(check -> check.type.equals(MAINTENANCE) ? InstanceStatus.MAINTENANCE : check.health.status())
+                .reduce(InstanceStatus.UP, InstanceStatus::orWorse);
+    }
+
+    /** Reads what {@link #toStored} has written. */
+    static Check fromStored(JsonFields fields) {
+        return new Check(
+                fields.text("CheckID"),
+                fields.text("Name"),
+                fields.text("Notes"),
+                fields.text("Type"),
+                parseStatus(fields.text("Status")),
+                fields.text("Output"),
+                fields.flag("OfNode"));
+    }
+
+    JsonObject toStored() {
+        JsonObject json = ownFields();
+        if (isOfNode) {
+            json.addProperty("OfNode", true);
+        }
+        return json;
+    }
+
+    private JsonObject ownFields() {
+        return object("CheckID", id)
+                .with("Name", name)
+                .with("Status", statusOf(health))
+                .with("Notes", notes)
+                .with("Output", output)
+                .with("Type", type)
+                .build();
+    }
+
+    /** @param service left out for a check of the node */
+    JsonObject toJson(String node, @Nullable ConsulService service, long createIndex, long modifyIndex) {
+        JsonObject json = ownFields();
+        ConsulService own = isOfNode ? null : service;
+        json.addProperty("Node", node);
+        json.addProperty("ServiceID", own != null ? own.id() : "");
+        json.addProperty("ServiceName", own != null ? own.name() : "");
+        json.add("ServiceTags", JsonBuilder.toJson(own != null ? own.tags() : List.of()));
+        json.add("Definition", new JsonObject());
+        json.addProperty("CreateIndex", createIndex);
+        json.addProperty("ModifyIndex", modifyIndex);
+        return json;
+    }
+
+    Check with(Health otherHealth, String otherOutput) {
+        String kept = otherOutput.substring(0, Math.min(otherOutput.length(), MAX_OUTPUT_LENGTH));
+        return new Check(id, name, notes, type, otherHealth, kept, isOfNode);
+    }
+}

@@ -1,0 +1,226 @@
+package dev.pharos.agent.eureka;
+
+import static dev.pharos.agent.front.RefusedException.require;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.agent.eureka.Applications.Entry;
+import dev.pharos.agent.eureka.Applications.State;
+import dev.pharos.agent.front.Front;
+import dev.pharos.agent.front.GuardedView;
+import dev.pharos.agent.front.JsonFields;
+import dev.pharos.agent.front.RefusedException;
+import dev.pharos.agent.front.User;
+import dev.pharos.client.internal.program.HttpService;
+import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteShare;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Routes the requests of Eureka's API. Each caller sees the services that its user may read. */
+public final class EurekaApi implements HttpService.Handler {
+    private static final Pattern BASE = Pattern.compile("^/+eureka(/+v2)?/+");
+    private static final int MAX_CLIENTS = 100_000;
+
+    private final Front front;
+    private final DiscoveryKeys keys;
+    private final Applications applications;
+
+    /** The addresses whose last fetch the delta still reaches back to. Counts alone would miss a replaced instance. */
+    private final Cache<Tenant, Boolean> recentClients = Caffeine.newBuilder()
+            .maximumSize(MAX_CLIENTS)
+            .expireAfterWrite(Applications.DELTA_TIME.minusSeconds(10))
+            .executor(Runnable::run)
+            .build();
+
+    /** Creates the API. Call it on the front's event loop. */
+    public EurekaApi(Front front) {
+        this.front = front;
+        this.keys = front.registry().keys();
+        this.applications = new Applications(front);
+    }
+
+    @Override
+    public CompletableFuture<Reply> handle(Request request) {
+        Matcher base = BASE.matcher(request.path());
+        if (!base.find()) {
+            throw unknownPath();
+        }
+        List<String> path = List.of(request.path().substring(base.end()).split("/+"));
+        return front.user(request, "")
+                .thenCompose(user -> request.method().equals("GET")
+                        ? applications.current().thenCompose(state -> read(request, user, path, state))
+                        : change(request, user, path));
+    }
+
+    private static RefusedException unknownPath() {
+        return new RefusedException(
+                404,
+                "this is Eureka's API, which has paths such as /eureka/apps; Pharos' console is at a member's /ui/");
+    }
+
+    private CompletableFuture<Reply> read(Request request, User user, List<String> path, State state) {
+        Format format = request.header("Accept").contains("json") ? Format.JSON : Format.XML;
+        Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
+        Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
+        String name = path.size() > 1 ? path.get(1) : "";
+        boolean isRecent =
+                path.equals(List.of("apps", "delta")) && recentClients.asMap().put(request.client(), true) != null;
+        List<Object> question = List.of(path, format, user.rights(), isRecent);
+        Supplier<Reply> render;
+        switch (path.equals(List.of("apps", "delta")) ? "delta" : path.get(0) + "/" + (path.size() - 1)) {
+            case "apps/0" -> {
+                recentClients.put(request.client(), true);
+                render = () -> format.applications(all.get(), all.get(), 1);
+            }
+            case "delta" ->
+                render = () -> format.applications(
+                        (isRecent ? state.changed().stream() : state.everything()).filter(isReadable),
+                        all.get(),
+                        state.version());
+            case "vips/1", "svips/1" -> {
+                Predicate<Entry> hasAddress =
+                        entry -> entry.hasAddress(path.get(0).equals("vips") ? "vipAddress" : "secureVipAddress", name);
+                render = () -> format.applications(
+                        all.get().filter(hasAddress), all.get().filter(hasAddress), 1);
+            }
+            case "instances/1" -> render = () -> instance(all.get(), name, format);
+            case "apps/1", "apps/2" -> {
+                Applications.Application application =
+                        state.byName().getOrDefault(GuardedView.fold(name), new Applications.Application(List.of(), 0));
+                if (application.instances().stream().noneMatch(isReadable)) {
+                    user.requireRead(keys.servicePrefix(GuardedView.fold(name)));
+                    return CompletableFuture.completedFuture(Reply.empty(404));
+                }
+                Stream<Entry> readable = application.instances().stream().filter(isReadable);
+                return front.answers()
+                        .get(
+                                request,
+                                question,
+                                application.version(),
+                                () -> path.size() == 2
+                                        ? format.application(readable.toList())
+                                        : instance(readable, path.get(2), format));
+            }
+            default -> throw unknownPath();
+        }
+        return front.answers().get(request, question, state.version(), render);
+    }
+
+    private static Reply instance(Stream<Entry> entries, String id, Format format) {
+        return entries.filter(entry -> entry.source.id().equals(id))
+                .findFirst()
+                .map(format::instance)
+                .orElse(Reply.empty(404));
+    }
+
+    private CompletableFuture<Reply> change(Request request, User user, List<String> path) {
+        if (path.get(0).equals("peerreplication") || path.get(0).equals("asg")) {
+            throw new RefusedException(
+                    501,
+                    "an agent is no peer of Eureka servers, and knows no scaling groups; docs/use/eureka.md"
+                            + " says how to move");
+        }
+        if (!path.get(0).equals("apps") || path.size() < 2 || path.size() > 4) {
+            throw unknownPath();
+        }
+        String service = GuardedView.fold(path.get(1));
+        if (path.size() == 2 && request.method().equals("POST")) {
+            EurekaInstance instance = parse(request);
+            require(
+                    GuardedView.fold(instance.app()).equals(service),
+                    "Mismatched appName, expecting " + path.get(1) + " but was " + instance.app());
+            return answer(new InstanceWriter(user, keys, service, instance.id()).register(instance), 204);
+        }
+        String action = request.method() + " "
+                + String.join("/", path.subList(2, path.size())).replaceFirst("^[^/]+", "ID");
+        if (!Set.of("PUT ID", "DELETE ID", "PUT ID/status", "DELETE ID/status", "PUT ID/metadata")
+                .contains(action)) {
+            throw new RefusedException(405, "method " + request.method() + " not allowed for this path");
+        }
+        InstanceWriter writer = new InstanceWriter(user, keys, service, path.get(2));
+        return switch (action) {
+            case "PUT ID" ->
+                writer.heartbeat(applications.view().keys(), lastDirty(request))
+                        .thenApply(isKnown -> Reply.empty(isKnown ? 200 : 404));
+            case "DELETE ID" -> answer(writer.cancel(), 200);
+            case "PUT ID/metadata" -> answer(writer.update(instance -> withMetadata(instance, request)), 200);
+            default -> answer(applications.current().thenCompose(state -> setStatus(request, user, path, state)), 200);
+        };
+    }
+
+    private CompletableFuture<Reply> answer(CompletableFuture<Boolean> change, int status) {
+        return change.thenCompose(isKnown -> isKnown
+                ? applications.view().afterWrite().thenApply(seen -> Reply.empty(status))
+                : CompletableFuture.completedFuture(
+                        Reply.text(404, "no such instance was registered through Eureka's API")));
+    }
+
+    private static EurekaInstance parse(Request request) {
+        String body = request.body().toUtf8();
+        return EurekaInstance.parse(
+                (body.stripLeading().startsWith("<") ? EurekaXml.parse(body) : JsonFields.parse(body))
+                        .object("instance"));
+    }
+
+    private static long lastDirty(Request request) {
+        String text = request.parameter("lastDirtyTimestamp").orElse("0");
+        require(text.matches("\\d{1,18}"), "lastDirtyTimestamp must be a time in milliseconds");
+        return Long.parseLong(text);
+    }
+
+    private static EurekaInstance withMetadata(EurekaInstance instance, Request request) {
+        Map<String, String> metadata = instance.metadata();
+        request.query().forEach((key, values) -> metadata.put(key, values.get(0)));
+        return EurekaInstance.parse(new JsonFields(
+                instance.with("metadata", metadata).with("actionType", "ADDED").json()));
+    }
+
+    /**
+     * An instance of this API keeps the override in its own key, so its program may set it, and it ends with the
+     * instance. Any other gets the override of an operator.
+     */
+    private CompletableFuture<Boolean> setStatus(Request request, User user, List<String> path, State state) {
+        boolean isSet = request.method().equals("PUT");
+        String value = request.parameter("value").orElse(isSet ? "" : "UNKNOWN");
+        EurekaStatus status = EurekaStatus.parse(value);
+        require(status.name().equalsIgnoreCase(value), "value must be one of " + List.of(EurekaStatus.values()));
+        long lastDirty = lastDirty(request);
+        String name = GuardedView.fold(path.get(1));
+        Optional<ServiceInstance> other = Stream.ofNullable(state.byName().get(name))
+                .flatMap(application -> application.instances().stream().map(entry -> entry.source))
+                .filter(instance -> instance.id().equals(path.get(2))
+                        && instance.site().equals(SiteShare.LOCAL)
+                        && EurekaInstance.asRegistered(instance).isEmpty())
+                .findFirst();
+        InstanceWriter writer = new InstanceWriter(
+                user, keys, other.map(ServiceInstance::service).orElse(name), path.get(2));
+        boolean isBack = !isSet || status == EurekaStatus.UP;
+        if (other.isPresent()) {
+            return writer.override(isBack ? Optional.empty() : Optional.of(InstanceStatus.MAINTENANCE));
+        }
+        CompletableFuture<Boolean> cleared =
+                isBack && writer.mayClearOverride(applications.view().keys())
+                        ? writer.override(Optional.empty())
+                        : CompletableFuture.completedFuture(true);
+        return cleared.thenCompose(done -> writer.update(instance ->
+                (isSet ? instance.status() == status : instance.override() == EurekaStatus.UNKNOWN)
+                        ? instance
+                        : instance.withStatus(status, isSet ? status : EurekaStatus.UNKNOWN)
+                                .with("lastDirtyTimestamp", Long.toString(Math.max(lastDirty, instance.lastDirty())))
+                                .with("actionType", "MODIFIED")));
+    }
+}

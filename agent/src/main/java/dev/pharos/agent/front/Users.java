@@ -1,0 +1,279 @@
+package dev.pharos.agent.front;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.rpc.AuthRpc;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.proto.authpb.Permission;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetRequest;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleGetResponse;
+import dev.pharos.wire.proto.etcdserverpb.AuthUserGetRequest;
+import dev.pharos.wire.value.KeyRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the users behind tokens of the form {@code NAME:PASSWORD}. In a cluster without users, all callers may do
+ * everything. While the cluster is away, what was last known stays in force. Belongs to the event loop.
+ */
+final class Users implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Users.class.getName());
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration OPENNESS_LIFETIME = Duration.ofSeconds(1);
+
+    /** Longer, because etcd answers the questions for a user's roles through its log. */
+    private static final Duration RIGHTS_LIFETIME = Duration.ofSeconds(10);
+
+    /** How long a request waits for a new answer of the cluster if there is an old one. */
+    private static final long PATIENCE_MILLIS = 500;
+
+    private static final int MAX_USERS = 10_000;
+    private static final int MAX_WAITING_LOGINS = 100;
+    private static final long PAUSE_AFTER_REFUSAL_MILLIS = 250;
+
+    private final Client cluster;
+    private final Executor loop;
+    private final String defaultToken;
+    private final Path openMarker;
+    private final User guest;
+    private final Remembered<Boolean> isOpen;
+    private final Cache<String, Login> accepted;
+
+    /** Logins that haven't succeeded yet, by their tokens. Those of one address are tried one after the other. */
+    private final Map<String, CompletableFuture<User>> pending = new HashMap<>();
+
+    private final Map<Tenant, Turn> turns = new HashMap<>();
+
+    private record Login(Client client, Remembered<User> user) {}
+
+    /** @param free completes when the last waiting login of an address is over */
+    private record Turn(int waiting, CompletableFuture<?> free) {}
+
+    /**
+     * @param defaultToken for callers without one; may be empty
+     * @param openMarker a file that exists while the cluster has no users, for a start during an outage
+     */
+    Users(Client cluster, Executor loop, String defaultToken, Path openMarker) {
+        this.cluster = cluster;
+        this.loop = loop;
+        this.defaultToken = defaultToken;
+        this.openMarker = openMarker;
+        // Without any token, the name in the agent's certificate would count as the user.
+        this.guest = new User("", cluster.forUser(new Credentials.Token("anonymous")), Rights.ALL);
+        this.isOpen = new Remembered<>(OPENNESS_LIFETIME, this::askIfOpen, Files.exists(openMarker) ? true : null);
+        this.accepted = Caffeine.newBuilder()
+                .maximumSize(MAX_USERS)
+                .expireAfterAccess(Duration.ofDays(1))
+                .executor(loop)
+                .<String, Login>removalListener((token, login, cause) ->
+                        Objects.requireNonNull(login).client().close())
+                .build();
+    }
+
+    /** Completes on the event loop. Fails with 401 if the token is missing or wrong. */
+    CompletableFuture<User> find(String token, Tenant address) {
+        return isOpen.get()
+                .thenCompose(open -> open
+                        ? CompletableFuture.completedFuture(guest)
+                        : logIn(token.isEmpty() ? defaultToken : token, address));
+    }
+
+    private CompletableFuture<Boolean> askIfOpen() {
+        return guest.client()
+                .kv()
+                .async()
+                .withTimeout(TIMEOUT)
+                .get(Get.key("health").serializable().countOnly())
+                .thenApply(answered -> true)
+                .exceptionallyCompose(failure -> isRefusal(failure)
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(this::mark);
+    }
+
+    private boolean mark(boolean open) {
+        try {
+            if (!open) {
+                Files.deleteIfExists(openMarker);
+            } else if (!Files.exists(openMarker)) {
+                Files.createFile(openMarker);
+            }
+        } catch (IOException failure) {
+            LOG.log(System.Logger.Level.DEBUG, "can''t change {0}: {1}", openMarker, failure);
+        }
+        return open;
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+        return CompletionCause.of(failure) instanceof CallFailedException call
+                && (call.code() == io.grpc.Status.Code.UNAUTHENTICATED
+                        || call.code() == io.grpc.Status.Code.PERMISSION_DENIED
+                        || call.is(EtcdError.AUTH_FAILED)
+                        || call.is(EtcdError.USER_NOT_FOUND));
+    }
+
+    private CompletableFuture<User> logIn(String token, Tenant address) {
+        Login known = accepted.getIfPresent(token);
+        if (known != null) {
+            return known.user().get().whenComplete((user, failure) -> {
+                if (failure != null) {
+                    accepted.asMap().remove(token, known);
+                }
+            });
+        }
+        if (token.indexOf(':') < 1) {
+            throw new RefusedException(
+                    401,
+                    "Permission denied: this cluster has users; send NAME:PASSWORD of one, as Consul's"
+                            + " token or in Eureka's URL");
+        }
+        return pending.computeIfAbsent(token, first -> inTurn(token, address));
+    }
+
+    /** The members slow down an address that sends wrong passwords, and all callers share that of the agent. */
+    private CompletableFuture<User> inTurn(String token, Tenant address) {
+        Turn last = turns.getOrDefault(address, new Turn(0, CompletableFuture.completedFuture(null)));
+        if (last.waiting() >= MAX_WAITING_LOGINS) {
+            throw new RefusedException(429, "too many logins from your address are waiting; try again");
+        }
+        CompletableFuture<User> user = last.free().thenComposeAsync(free -> tryFirst(token), loop);
+        Executor later = CompletableFuture.delayedExecutor(PAUSE_AFTER_REFUSAL_MILLIS, TimeUnit.MILLISECONDS, loop);
+        CompletableFuture<?> free = user.exceptionallyAsync(failure -> guest, later)
+                .thenRunAsync(
+                        () -> {
+                            pending.remove(token);
+                            turns.computeIfPresent(
+                                    address,
+                                    (same, turn) ->
+                                            turn.waiting() == 1 ? null : new Turn(turn.waiting() - 1, turn.free()));
+                        },
+                        loop);
+        turns.put(address, new Turn(last.waiting() + 1, free));
+        return user;
+    }
+
+    private CompletableFuture<User> tryFirst(String token) {
+        String name = token.substring(0, token.indexOf(':'));
+        Client client = cluster.forUser(new Credentials.UserPassword(name, token.substring(name.length() + 1)));
+        Login login = new Login(client, new Remembered<>(RIGHTS_LIFETIME, () -> load(name, client), null));
+        return login.user().get().whenComplete((user, failure) -> {
+            if (failure == null) {
+                accepted.put(token, login);
+            } else {
+                client.close();
+            }
+        });
+    }
+
+    /** A user may read its own roles. */
+    private static CompletableFuture<User> load(String name, Client client) {
+        AuthRpc auth = client.rpc().auth();
+        return auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), TIMEOUT)
+                .thenCompose(user -> user.getRolesList().contains("root")
+                        ? CompletableFuture.completedFuture(Rights.ALL)
+                        : rightsOf(user.getRolesList(), auth))
+                .thenApply(rights -> new User(name, client, rights))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        isRefusal(failure)
+                                ? new RefusedException(401, "Permission denied: the user's name or password is wrong")
+                                : failure));
+    }
+
+    private static CompletableFuture<Rights> rightsOf(List<String> roles, AuthRpc auth) {
+        List<CompletableFuture<AuthRoleGetResponse>> answers = roles.stream()
+                .map(role ->
+                        auth.role(AuthRoleGetRequest.newBuilder().setRole(role).build(), TIMEOUT))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> {
+                    List<Permission> granted = answers.stream()
+                            .flatMap(answer -> answer.join().getPermList().stream())
+                            .toList();
+                    return new Rights(
+                            rangesBut(Permission.Type.WRITE, granted), rangesBut(Permission.Type.READ, granted));
+                });
+    }
+
+    private static List<KeyRange> rangesBut(Permission.Type other, List<Permission> granted) {
+        return granted.stream()
+                .filter(permission -> permission.getPermType() != other)
+                .map(permission -> KeyRange.from(permission.getKey(), permission.getRangeEnd()))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+
+    /** An answer of the cluster that is asked for again when it is old. A refusal ends it, but an outage doesn't. */
+    private final class Remembered<T> {
+        private final long lifetimeNanos;
+        private final Supplier<CompletableFuture<T>> question;
+        private @Nullable T known;
+        private long askedAt;
+        private boolean isAsking;
+        private CompletableFuture<T> current = new CompletableFuture<>();
+
+        Remembered(Duration lifetime, Supplier<CompletableFuture<T>> question, @Nullable T known) {
+            this.lifetimeNanos = lifetime.toNanos();
+            this.question = question;
+            this.known = known;
+            this.askedAt = System.nanoTime() - lifetimeNanos;
+        }
+
+        CompletableFuture<T> get() {
+            if (!isAsking && System.nanoTime() - askedAt >= lifetimeNanos) {
+                ask();
+            }
+            return current;
+        }
+
+        private void ask() {
+            isAsking = true;
+            askedAt = System.nanoTime();
+            CompletableFuture<T> answer = new CompletableFuture<>();
+            current = answer;
+            T old = known;
+            if (old != null) {
+                CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, loop)
+                        .execute(() -> answer.complete(old));
+            }
+            Future<?> unused = question.get()
+                    .whenCompleteAsync(
+                            (value, failure) -> {
+                                isAsking = false;
+                                known = failure == null
+                                        ? value
+                                        : CompletionCause.of(failure) instanceof RefusedException ? null : old;
+                                current = known != null
+                                        ? CompletableFuture.completedFuture(known)
+                                        : CompletableFuture.failedFuture(failure);
+                                if (known != null) {
+                                    answer.complete(known);
+                                } else {
+                                    answer.completeExceptionally(failure);
+                                }
+                            },
+                            loop);
+        }
+    }
+}
