@@ -14,12 +14,14 @@ public final class ShutdownSignals {
     private final CompletableFuture<Void> received = new CompletableFuture<>();
     private final CompletableFuture<Integer> exitStatus = new CompletableFuture<>();
 
+    private final Thread hook = new Thread(this::onShutdown, "shutdown-signals");
+
     private ShutdownSignals() {}
 
     public static ShutdownSignals listen() {
         ShutdownSignals signals = new ShutdownSignals();
-        Thread last = new Thread(signals::onShutdown, "shutdown-signals");
-        Runtime.getRuntime().addShutdownHook(last);
+
+        Runtime.getRuntime().addShutdownHook(signals.hook);
         return signals;
     }
 
@@ -55,5 +57,11 @@ public final class ShutdownSignals {
     /** Sets the exit code, and so ends the JVM if a signal was received. */
     public void end(int status) {
         exitStatus.complete(status);
+        try {
+            // A JVM that goes on after the command must not end with its code.
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException shuttingDown) {
+            // The hook runs already, and ends the JVM.
+        }
     }
 }
