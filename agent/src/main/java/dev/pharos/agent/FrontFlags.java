@@ -41,7 +41,10 @@ final class FrontFlags {
         try {
             token = Files.readString(defaultTokenFile).lines().findFirst().orElse("");
         } catch (IOException unreadable) {
-            throw new IOException("can't read --default-token-file: " + unreadable, unreadable);
+            throw new IOException(
+                    "can't read the --default-token-file " + defaultTokenFile
+                            + "; check that it exists, and its permissions",
+                    unreadable);
         }
         if (token.indexOf(':') < 1) {
             throw new IOException("the first line of " + defaultTokenFile + " must be NAME:PASSWORD of a user");

@@ -7,9 +7,11 @@ import com.sun.net.httpserver.HttpServer;
 import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -154,6 +156,14 @@ final class ConsulTest {
                 .returns(List.of("0"), answer -> answer.at("Flags"));
         assertThat(CONSUL.put("kv/app/new?cas=" + (put - 1), "4")).isEqualTo("false");
         assertThat(CONSUL.put("kv/app/new?cas=" + put, "4")).isEqualTo("true");
+    }
+
+    @Test
+    @Tag("long")
+    void a_watch_ends_soon_after_its_queries() {
+        ApiClient member = new ApiClient(URI.create(cluster.clientUrl()).getPort(), "/", CONSUL.headers());
+        IntStream.range(0, 50).forEach(key -> CONSUL.get("kv/quiet/" + key + "?wait=1ms&index=999999"));
+        await(() -> assertThat(member.get("metrics").body()).containsPattern("mvcc_watcher_total [12]?\\d\n"));
     }
 
     @Test

@@ -150,6 +150,9 @@ final class EurekaTest {
         ONE.put("apps/OLD/a&b/metadata?%3Cx%20y=1&k=%00%3C&@class=evil", "");
         client.kv().put("discovery/forged/instances/<", "{host:h,origin:'{\"eureka\":{\"countryId\":[]}}'}");
         await(() -> ONE.get("apps/FORGED").json());
+        assertThat(ONE.send("POST", "apps/FORGED", ApiClient.eurekaInstance("forged", "<", "10.0.0.1", ""))
+                        .status())
+                .isEqualTo(409);
 
         String all = ONE.with("Accept", "*/*").get("apps").body();
         assertThat(DocumentBuilderFactory.newDefaultInstance()

@@ -7,6 +7,9 @@ import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.ServerProcesses;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +67,55 @@ final class FrontFaultsTest {
                 assertThat(consul.get(HEALTH + "&index=" + stale.index()).at("Service.ID"))
                         .containsExactly("e");
                 await(() -> eureka.put("apps/ORDERS/e", ""));
+            }
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void a_cluster_that_got_users_while_nobody_asked_is_not_open_in_an_outage() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"), "--bcrypt-cost=4");
+                RawClient direct = RawClient.connect(cluster.endpoint())) {
+            AgentLifecycle running =
+                    TestAgent.in(folder).start(cluster.endpoint(), consul.flag(), "--user=root:secret");
+            try (running) {
+                await(() -> consul.get("catalog/services").json());
+                direct.enableAuth();
+                await(() -> assertThat(folder.resolve("data/without-users")).doesNotExist());
+                cluster.member(0).stop();
+                assertThat(consul.send("PUT", "agent/service/register", "{'Name':'a'}")
+                                .status())
+                        .isEqualTo(403);
+            }
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void large_keys_and_registrations_do_not_end_a_small_agent() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"))) {
+            Process agent = TestAgent.in(folder).startProcess(cluster.endpoint(), consul.flag());
+            try {
+                await(() -> consul.put("kv/large/a", "a".repeat(500_000)));
+                consul.put("kv/large/b", "b".repeat(500_000));
+                for (int i = 0; i < 1000; i++) {
+                    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), consul.port())) {
+                        String request =
+                                "GET /v1/kv/large/?recurse&tag=" + i + " HTTP/1.1\r\nAccept-Encoding: gzip\r\n\r\n";
+                        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                    }
+                    consul.send(
+                            "PUT",
+                            "agent/service/register",
+                            "{'Name':'a','ID':'%d','Tags':['%s']}".formatted(i, "<".repeat(15_000)));
+                }
+                consul.put("agent/service/register", "{'Name':'modest'}");
+                for (String path :
+                        List.of("agent/services", "health/service/a", "catalog/node/box", "kv/large/?recurse")) {
+                    await(() -> consul.get(path).json());
+                }
+            } finally {
+                agent.destroyForcibly().waitFor();
             }
         }
     }

@@ -7,7 +7,9 @@ import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.server.embedded.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -138,10 +140,44 @@ final class FrontSecurityTest {
     void a_revocation_reaches_the_view() {
         ApiClient revoked = CONSUL.as("revoked:secret");
         assertThat(revoked.get("health/service/classified").status()).isEqualTo(200);
+        CompletableFuture<Answer> names = revoked.next("catalog/services?stale");
         direct.as("root").revoke("revoked");
         assertThat(revoked.get("kv/discovery/classified/?keys").status()).isEqualTo(403);
         await(() ->
                 assertThat(revoked.get("health/service/classified").status()).isEqualTo(403));
+        await(() -> assertThat(names).isDone());
+        assertThat(revoked.get("catalog/services").body()).doesNotContain("classified");
+    }
+
+    @Test
+    void a_user_can_forge_neither_a_virtual_address_nor_a_check_of_the_node() {
+        String instance = ApiClient.eurekaInstance("orders", "vip", "10.6.6.6", ",'secureVipAddress':'classified'");
+        assertThat(EUREKA.as("orders:secret")
+                        .send("POST", "apps/ORDERS", instance)
+                        .body())
+                .contains("eureka-vips");
+        CONSUL.as("root:secret").put(REGISTER, "{'Name':'victim'}");
+        Map<String, String> origins = Map.of(
+                "vip",
+                instance.replace("'instance'", "'eureka'"),
+                "node",
+                "{'consul':{'Service':{'Name':'orders'},'Checks':[{'CheckID':'_node_maintenance',"
+                        + "'Status':'critical','OfNode':true}]}}");
+        origins.forEach((id, origin) -> direct.as("orders")
+                .put(
+                        "discovery/orders/instances/" + id,
+                        "{host:h,status:failing,metadata:{node:box},origin:'" + origin.replace('\'', '"') + "'}"));
+
+        assertThat(CONSUL.as("root:secret").get("health/node/box?consistent").at("CheckID"))
+                .contains("_of_node:orders:_node_maintenance")
+                .doesNotContain("_node_maintenance");
+        assertThat(EUREKA.as("root:secret").get("svips/classified").body())
+                .contains("10.0.0.1")
+                .doesNotContain("ORDERS");
+        direct.as("root").put("discovery/orders/settings", "{eureka-vips:classified}");
+        await(() -> assertThat(EUREKA.as("root:secret").get("svips/classified").body())
+                .contains("ORDERS"));
+        direct.as("root").put("discovery/orders/settings", "{}");
     }
 
     @Test

@@ -236,10 +236,7 @@ final class AgentEndpoints {
     }
 
     private static Reply byId(Call call, String idField, JsonObject sample, Stream<JsonObject> items) {
-        JsonObject all = new JsonObject();
-        items.filter(call.filter(sample))
-                .forEach(item -> all.add(item.get(idField).getAsString(), item));
-        return call.reply(all);
+        return call.replyBy(idField, items.filter(call.filter(sample)));
     }
 
     /** The status is the health, for load balancers that ask. */

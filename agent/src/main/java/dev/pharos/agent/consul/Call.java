@@ -6,21 +6,21 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.pharos.agent.front.AnswerCache;
+import dev.pharos.agent.front.AnswerWriter;
 import dev.pharos.agent.front.JsonFields;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.agent.front.User;
 import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
 import dev.pharos.wire.internal.text.GoDuration;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A request, with the rules for parameters that all paths share.
@@ -31,7 +31,10 @@ record Call(Request request, User user, String argument) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
     private static final int JITTER_FRACTION = 16;
-    private static final Gson PLAIN = new GsonBuilder().serializeNulls().create();
+    private static final List<String> SELECTING =
+            List.of("dc", "filter", "keys", "node-meta", "passing", "pretty", "raw", "recurse", "separator", "tag");
+    private static final Gson PLAIN =
+            new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
     private static final Gson PRETTY = PLAIN.newBuilder().setPrettyPrinting().create();
 
     /**
@@ -109,17 +112,34 @@ record Call(Request request, User user, String argument) {
 
     /** Thread-safe. */
     Reply reply(JsonElement json) {
-        return Reply.of(
-                200,
-                "application/json",
-                (has("pretty") ? PRETTY : PLAIN).toJson(json).getBytes(StandardCharsets.UTF_8));
+        AnswerWriter text = new AnswerWriter();
+        (has("pretty") ? PRETTY : PLAIN).toJson(json, text);
+        return text.toReply("application/json");
     }
 
-    /** Returns all that an answer depends on, apart from the data. */
-    Object question() {
-        Map<String, List<String>> parameters = new HashMap<>(request.query());
-        parameters.keySet().removeAll(Set.of("index", "wait", "stale", "consistent", "token"));
-        return List.of(request.path(), parameters, user.rights());
+    /** Writes a list without having all of it as objects. Thread-safe. */
+    Reply reply(Stream<? extends JsonElement> items) {
+        return reply("[", items.map(item -> (has("pretty") ? PRETTY : PLAIN).toJson(item)), "]");
+    }
+
+    /** Writes an object that has each item under one of its own fields. Thread-safe. */
+    Reply replyBy(String field, Stream<JsonObject> items) {
+        return reply(
+                "{", items.map(item -> item.get(field) + ":" + (has("pretty") ? PRETTY : PLAIN).toJson(item)), "}");
+    }
+
+    private static Reply reply(String start, Stream<String> items, String end) {
+        AnswerWriter text = new AnswerWriter();
+        text.writeAll(start, items, ",", end);
+        return text.toReply("application/json");
+    }
+
+    /** @param source stands for the data, if the path doesn't */
+    AnswerCache.Question question(Object source, long heldBytes) {
+        List<List<String>> parameters =
+                SELECTING.stream().map(request::parameters).toList();
+        return new AnswerCache.Question(
+                request, user, List.of(source, request.path(), parameters, user.rights()), heldBytes);
     }
 
     /** @param absence for how long the cluster has been away */

@@ -12,6 +12,7 @@ import dev.pharos.agent.consul.ConsulInstance.Node;
 import dev.pharos.agent.consul.IndexedCatalog.Entry;
 import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.RefusedException;
+import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +134,7 @@ final class CatalogQuery {
                 .filter(entry -> mayRead(entry.source().service()));
     }
 
-    JsonElement answer(IndexedCatalog.State state) {
+    Reply answer(IndexedCatalog.State state) {
         boolean hasNodes = call.request().parameters("node-meta").stream()
                 .allMatch(pair -> pair.matches("consul-network-segment:?"));
         List<Entry> entries = hasNodes ? entries(state).sorted(ORDER).toList() : List.of();
@@ -145,7 +147,8 @@ final class CatalogQuery {
             case CATALOG_SERVICE -> list(tagged.map(CatalogQuery::flat));
             case HEALTH_CHECKS ->
                 list(allChecks(entries, nodes, state)
-                        .filter(check -> !text(check, "ServiceID").isEmpty()));
+                        .filter(check -> !text(check, "ServiceID").isEmpty()
+                                && !text(check, "CheckID").startsWith(Check.OF_NODE)));
             case HEALTH_STATE ->
                 list(allChecks(entries, nodes, state)
                         .filter(check -> call.argument().equals("any")
@@ -153,15 +156,16 @@ final class CatalogQuery {
             case HEALTH_NODE ->
                 list(allChecks(entries, nodes, state)
                         .filter(check -> text(check, "Node").equalsIgnoreCase(call.argument())));
-            case SERVICES -> names(entries, hasNodes && !call.has("filter"));
+            case SERVICES -> call.reply(names(entries, hasNodes && !call.has("filter")));
             case NODES ->
                 list(nodes.values().stream().map(node -> node.toJson("Meta", state.firstIndex(), state.firstIndex())));
-            case NODE, NODE_SERVICES -> node(entries, nodes.get(GuardedView.fold(call.argument())), state.firstIndex());
+            case NODE, NODE_SERVICES ->
+                call.reply(node(entries, nodes.get(GuardedView.fold(call.argument())), state.firstIndex()));
         };
     }
 
-    private JsonElement list(Stream<JsonObject> items) {
-        return toJson(items.filter(filter).toList());
+    private Reply list(Stream<JsonObject> items) {
+        return call.reply(items.filter(filter));
     }
 
     private static String text(JsonObject object, String field) {
@@ -182,20 +186,43 @@ final class CatalogQuery {
         return nodes;
     }
 
-    /** Each instance has the checks of its node, which are listed once. */
+    /**
+     * An agent gives the checks of its node to each instance, and they are listed once. Any service can claim to be on
+     * a node, so a check that not all its instances have is listed for those that do.
+     */
     private static Stream<JsonObject> allChecks(
             List<Entry> entries, Map<String, Node> nodes, IndexedCatalog.State state) {
-        Set<List<String>> seen = new HashSet<>();
-        return Stream.concat(
-                        nodes.values().stream()
-                                .map(node -> Check.NODE_ALIVE.toJson(
-                                        node.name(), null, state.firstIndex(), state.firstIndex())),
-                        entries.stream().flatMap(entry -> checks(entry).stream()))
-                .filter(check -> !text(check, "ServiceID").isEmpty()
-                        || seen.add(List.of(text(check, "Node"), text(check, "CheckID"))))
-                .sorted(Comparator.comparing((JsonObject check) -> text(check, "Node"))
-                        .thenComparing(check -> text(check, "CheckID")));
+        Map<String, List<Entry>> byNode = entries.stream()
+                .collect(
+                        Collectors.groupingBy(entry -> entry.shown().node().name(), TreeMap::new, Collectors.toList()));
+        nodes.values().forEach(node -> byNode.putIfAbsent(node.name(), List.of()));
+        return byNode.entrySet().stream().flatMap(node -> {
+            List<Entry> own = node.getValue();
+            Set<Check> shared =
+                    new HashSet<>(own.isEmpty() ? List.of() : own.get(0).shown().checks());
+            shared.removeIf(check -> !check.isOfNode()
+                    || !own.stream().allMatch(entry -> entry.shown().checks().contains(check)));
+            Stream<Listed> ofNode = Stream.concat(shared.stream(), Stream.of(Check.NODE_ALIVE))
+                    .map(check -> new Listed(check, null, state.firstIndex(), state.firstIndex()));
+            Stream<Listed> ofServices = own.stream()
+                    .flatMap(entry -> entry.shown().checks().stream()
+                            .filter(check -> !shared.contains(check))
+                            .map(check -> new Listed(
+                                    check.isOfNode()
+                                            ? check.forService(
+                                                    entry.shown().service().id())
+                                            : check,
+                                    entry.shown().service(),
+                                    entry.createIndex(),
+                                    entry.modifyIndex())));
+            return Stream.concat(ofNode, ofServices)
+                    .sorted(Comparator.comparing(listed -> listed.check().id()))
+                    .map(listed -> listed.check()
+                            .toJson(node.getKey(), listed.service(), listed.createIndex(), listed.modifyIndex()));
+        });
     }
+
+    private record Listed(Check check, @Nullable ConsulService service, long createIndex, long modifyIndex) {}
 
     /** Scripts expect the name {@code consul}. It has no instances here. */
     private JsonElement names(List<Entry> entries, boolean hasOwnName) {

@@ -9,6 +9,7 @@ import dev.pharos.agent.front.RefusedException;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.wire.registry.InstanceStatus;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 record Check(String id, String name, String notes, String type, Health health, String output, boolean isOfNode) {
     static final String MAINTENANCE = "maintenance";
+    static final String OF_NODE = "_of_node:";
 
     /** A node is listed as long as it has instances, so this check always passes. */
     static final Check NODE_ALIVE =
             new Check("serfHealth", "Serf Health Status", "", "", Health.PASSING, "Agent alive and reachable", true);
+
+    static final Pattern RESERVED =
+            Pattern.compile("(?s)serfHealth|_(node_maintenance|service_maintenance|of_node|override).*");
 
     private static final int MAX_OUTPUT_LENGTH = 4096;
 
@@ -111,6 +116,17 @@ record Check(String id, String name, String notes, String type, Health health, S
         json.addProperty("CreateIndex", createIndex);
         json.addProperty("ModifyIndex", modifyIndex);
         return json;
+    }
+
+    /** Returns a check of the node as one of a service. */
+    Check forService(String serviceId) {
+        return new Check(OF_NODE + serviceId + ":" + id, name, notes, type, health, output, false);
+    }
+
+    /** Whether an agent could have given this check to a service. Some ids have a meaning for other services. */
+    boolean isPossibleFor(String serviceId) {
+        return !RESERVED.matcher(id).matches()
+                || id.equals(maintenance(isOfNode ? "" : serviceId, "").id());
     }
 
     Check with(Health otherHealth, String otherOutput) {

@@ -82,9 +82,7 @@ record CheckDefinition(
                 Check.parseStatus(fields.text("Status", "critical")),
                 "",
                 isOfNode);
-        require(
-                !state.id().matches("(?s)serfHealth|_(node|service)_maintenance.*"),
-                "Invalid check: the ID " + state.id() + " is reserved");
+        require(!Check.RESERVED.matcher(state.id()).matches(), "Invalid check: the ID " + state.id() + " is reserved");
         Duration ttl = duration(fields, "TTL", Duration.ZERO);
         require(!type.equals("TTL") || !ttl.isZero(), "Invalid check: TTL must be > 0 for TTL checks");
         Duration deregisterAfter = duration(fields, "DeregisterCriticalServiceAfter", Duration.ZERO);

@@ -80,6 +80,7 @@ public final class ConsulApi implements HttpService.Handler {
         this.local = local;
         this.parked = new ParkedQueries(front.loop());
         front.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
+        front.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
         GuardedView view = catalog(front.registry().site()).view();
         AgentEndpoints agent = new AgentEndpoints(local, front.registry().keys(), view);
         KeyEndpoints keys = new KeyEndpoints(front, parked, view);
@@ -135,6 +136,9 @@ public final class ConsulApi implements HttpService.Handler {
                 "Connect and its service mesh aren't supported; call the instances directly, with TLS of their own";
             case "query" ->
                 "Prepared queries aren't supported; use a filter, or pharos services settings NAME failover=SITES";
+            case "agent" ->
+                "This command for the agent isn't supported; it reads --services-dir by itself, logs to its"
+                        + " output, and has metrics at --http-addr";
             case "event" -> "Events aren't supported; write a key, and wait for it with a blocking query";
             case "snapshot" -> "Consul's snapshots aren't supported; use pharos backup";
             case "catalog" ->
@@ -242,7 +246,7 @@ public final class ConsulApi implements HttpService.Handler {
                     }
                     Map<String, String> headers = Call.headers(index, view.absence());
                     return front.answers()
-                            .get(call.request(), call.question(), index, () -> call.reply(query.answer(state)))
+                            .get(call.question(site, 0), index, () -> query.answer(state))
                             .thenApply(reply -> reply.with(headers));
                 });
     }

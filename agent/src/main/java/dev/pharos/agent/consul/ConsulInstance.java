@@ -172,7 +172,9 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
                             origin.objects("Checks").stream()
                                     .map(Check::fromStored)
                                     .toList()))
-                    .filter(registered -> registered.service.name().equals(instance.service()));
+                    .filter(registered -> registered.service.name().equals(instance.service())
+                            && registered.checks.stream()
+                                    .allMatch(check -> check.isPossibleFor(registered.service.id())));
         } catch (RefusedException malformed) {
             // Whoever may register can write any origin.
             return Optional.empty();

@@ -28,6 +28,7 @@ record ConsulService(
         Weights weights,
         boolean enableTagOverride) {
     private static final Pattern META_KEY = Pattern.compile("(?!consul-)[\\w-]{1,128}");
+    private static final int MAX_TAGS = 128;
     private static final int MAX_META_PAIRS = 64;
     private static final int MAX_META_LENGTH = 512;
     private static final int MAX_NAME_LENGTH = 256;
@@ -79,6 +80,7 @@ record ConsulService(
                         .allMatch(text ->
                                 text.length() <= MAX_NAME_LENGTH && text.chars().noneMatch(Character::isISOControl)),
                 "Invalid service name or ID: each may have " + MAX_NAME_LENGTH + " printable characters");
+        require(fields.texts("Tags").size() <= MAX_TAGS, "Invalid Tags: a service may have " + MAX_TAGS);
         Map<String, Address> tagged = new TreeMap<>();
         JsonFields addresses = fields.object("TaggedAddresses");
         addresses.json().keySet().forEach(tag -> tagged.put(tag, Address.parse(addresses.object(tag))));

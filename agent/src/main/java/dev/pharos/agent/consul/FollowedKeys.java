@@ -2,6 +2,7 @@ package dev.pharos.agent.consul;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.agent.front.Front;
 import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.User;
 import dev.pharos.client.Client;
@@ -46,9 +47,10 @@ final class FollowedKeys {
      */
     static final Bytes FLAGS = Bytes.fromUtf8("\0flags");
 
-    private static final int MAX_RUNNING_READS = 16;
+    private static final int MAX_RUNNING_READS = 8;
     private static final long READ_SECONDS = 5;
     private static final long RETRY_SECONDS = 1;
+    private static final long LINGER_SECONDS = 2;
     private static final int OBJECT_BYTES = 200;
     private static final int FOLLOWER_BYTES = 2000;
 
@@ -85,7 +87,7 @@ final class FollowedKeys {
             return pairs.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
         }
 
-        private int bytes() {
+        int bytes() {
             return pairs.stream()
                     .mapToInt(pair ->
                             OBJECT_BYTES + pair.key().length() + pair.value().length())
@@ -181,6 +183,7 @@ final class FollowedKeys {
         private boolean isRefreshQueued;
         private boolean isForgotten;
         private @Nullable Watcher watcher;
+        private Future<?> idleStop = CompletableFuture.completedFuture(null);
 
         private Follower(Selection selection) {
             this.selection = selection;
@@ -201,9 +204,10 @@ final class FollowedKeys {
                 }
                 CompletableFuture<Void> woken = parked.park(this, wait, call.request());
                 watch();
-                return woken.thenCompose(done -> latest().index() > wait.index()
-                        ? CompletableFuture.completedFuture(latest())
-                        : readOrKeep(call, !wait.isConsistent()));
+                return woken.whenComplete((done, gone) -> stopWatchSoon())
+                        .thenCompose(done -> latest().index() > wait.index()
+                                ? CompletableFuture.completedFuture(latest())
+                                : readOrKeep(call, !wait.isConsistent()));
             });
         }
 
@@ -217,15 +221,9 @@ final class FollowedKeys {
             if (mayKeep && !view.absence().isZero()) {
                 return CompletableFuture.completedFuture(latest());
             }
-            return read().exceptionallyCompose(failure -> mayKeep && isOutage(failure)
+            return read().exceptionallyCompose(failure -> mayKeep && Front.isOutage(failure)
                     ? CompletableFuture.completedFuture(latest())
                     : CompletableFuture.failedFuture(failure));
-        }
-
-        private static boolean isOutage(Throwable failure) {
-            Throwable cause = CompletionCause.of(failure);
-            return cause instanceof TimeoutException
-                    || (cause instanceof CallFailedException call && call.isTransient());
         }
 
         /**
@@ -375,7 +373,9 @@ final class FollowedKeys {
             } else if (!isRefreshQueued) {
                 isRefreshQueued = true;
                 read().whenComplete((read, failure) -> {
-                    if (failure != null && isOutage(failure)) {
+                    if (failure != null
+                            && !(CompletionCause.of(failure) instanceof CallFailedException call
+                                    && !call.isTransient())) {
                         loop.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS);
                     } else if (failure != null) {
                         stopWatch();
@@ -384,6 +384,21 @@ final class FollowedKeys {
                         watch();
                     }
                 });
+            }
+        }
+
+        /** A client usually asks again at once. */
+        private void stopWatchSoon() {
+            if (!parked.isWaitedFor(this)) {
+                idleStop.cancel(false);
+                idleStop = loop.schedule(
+                        () -> {
+                            if (!parked.isWaitedFor(this)) {
+                                stopWatch();
+                            }
+                        },
+                        LINGER_SECONDS,
+                        TimeUnit.SECONDS);
             }
         }
 

@@ -51,14 +51,21 @@ final class IndexedCatalog {
      *
      * @param firstIndex what the agent found at its start has this one
      * @param removalIndex that of all unknown services, so it never falls when one goes
+     * @param minIndex that of the last change of what users may see
      */
-    record State(String site, Map<String, Service> services, Indexes indexes, long firstIndex, long removalIndex) {
+    record State(
+            String site,
+            Map<String, Service> services,
+            Indexes indexes,
+            long firstIndex,
+            long removalIndex,
+            long minIndex) {
         long indexOf(Topic topic) {
             Service service = services.get(topic.name());
             Indexes found = topic.name().isEmpty()
                     ? indexes
                     : service == null ? new Indexes(removalIndex, removalIndex) : service.indexes();
-            return topic.hasHealth() ? found.health() : found.catalog();
+            return Math.max(minIndex, topic.hasHealth() ? found.health() : found.catalog());
         }
     }
 
@@ -68,7 +75,7 @@ final class IndexedCatalog {
 
     IndexedCatalog(String site, Front front, ParkedQueries parked) {
         this.parked = parked;
-        this.state = new State(site, Map.of(), new Indexes(0, 0), 0, 0);
+        this.state = new State(site, Map.of(), new Indexes(0, 0), 0, 0, 0);
         this.view = front.follow(site, this::onChange).orElseThrow(() -> ConsulApi.unknownSite(site));
     }
 
@@ -79,6 +86,21 @@ final class IndexedCatalog {
     /** Call {@link GuardedView#current} first. */
     State state() {
         return state;
+    }
+
+    /** Any list may have changed for a user whose rights have. */
+    void raiseAll() {
+        if (state.firstIndex() > 0) {
+            long index = state.indexes().health() + 1;
+            state = new State(
+                    state.site(),
+                    state.services(),
+                    new Indexes(index, index),
+                    state.firstIndex(),
+                    state.removalIndex(),
+                    index);
+            parked.wakeAll(topic -> topic instanceof Topic own && own.site().equals(state.site()), index);
+        }
     }
 
     private void onChange(Map<String, List<ServiceSnapshot>> changed) {
@@ -106,7 +128,8 @@ final class IndexedCatalog {
                 services,
                 all,
                 isFirst ? index : state.firstIndex(),
-                hasRemoval ? index : state.removalIndex());
+                hasRemoval ? index : state.removalIndex(),
+                state.minIndex());
         Stream.concat(changed.keySet().stream(), Stream.of(""))
                 .flatMap(name -> Stream.of(new Topic(state.site(), name, true), new Topic(state.site(), name, false)))
                 .forEach(topic -> parked.wake(topic, state.indexOf(topic)));

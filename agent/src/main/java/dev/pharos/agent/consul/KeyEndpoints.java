@@ -87,8 +87,7 @@ final class KeyEndpoints {
         return follower.query(call, wait)
                 .thenCompose(listing -> front.answers()
                         .get(
-                                call.request(),
-                                List.of(follower.identity, call.question()),
+                                call.question(follower.identity, listing.bytes()),
                                 listing.index(),
                                 () -> render(call, listing, hidden))
                         .thenApply(reply -> reply.with(Call.headers(listing.index(), view.absence()))));
@@ -111,7 +110,7 @@ final class KeyEndpoints {
             return Reply.of(200, "text/plain", pairs.get(0).value().toByteArray())
                     .with(Map.of(CONTENT_POLICY, "sandbox"));
         }
-        return call.reply(JsonBuilder.toJson(pairs.stream()
+        return call.reply(pairs.stream()
                 .map(pair -> object("LockIndex", 0)
                         .with("Key", pair.key().slice(hidden).toUtf8())
                         .with("Flags", new BigInteger(Long.toUnsignedString(listing.flagsOf(pair))))
@@ -123,8 +122,7 @@ final class KeyEndpoints {
                                                 .encodeToString(pair.value().toByteArray()))
                         .with("CreateIndex", pair.createRevision())
                         .with("ModifyIndex", pair.modRevision())
-                        .build())
-                .toList()));
+                        .build()));
     }
 
     private static String cut(String key, Call call) {

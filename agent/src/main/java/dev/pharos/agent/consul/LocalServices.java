@@ -65,6 +65,9 @@ public final class LocalServices implements AutoCloseable {
 
     private static final int MAX_PROBES = 1000;
 
+    /** The agent has each registration in many forms. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
     /** Leaves room for the node's checks, and for the checks' output. */
     private static final int MAX_STORED_LENGTH = 16 << 10;
 
@@ -86,6 +89,13 @@ public final class LocalServices implements AutoCloseable {
 
         private String name() {
             return service == null ? "" : service.name();
+        }
+
+        /** Returns the size in bytes, without the checks' output. */
+        private int length() {
+            Entry bare = change(all ->
+                    all.replaceAll((id, check) -> check.with(check.state().with(Health.FAILING, ""))));
+            return toJson(bare).toString().getBytes(StandardCharsets.UTF_8).length;
         }
 
         private long probes() {
@@ -250,23 +260,37 @@ public final class LocalServices implements AutoCloseable {
         require(
                 next.checks().size() <= MAX_CHECKS_OF_INSTANCE,
                 "Invalid check: a service may have " + MAX_CHECKS_OF_INSTANCE);
-        Entry bare = next.change(all ->
-                all.replaceAll((same, check) -> check.with(check.state().with(Health.FAILING, ""))));
         int maxLength = next.service == null ? MAX_NODE_STORED_LENGTH : MAX_STORED_LENGTH;
-        if (toJson(bare).toString().getBytes(StandardCharsets.UTF_8).length > maxLength) {
+        int length = next.length();
+        if (length > maxLength) {
             throw new RefusedException(413, "it may have " + maxLength + " bytes, with all its checks");
         }
-        boolean isNew = next.service != null && !published.has(next.service);
-        boolean hasMoreProbes = next.probes() > find(id).map(Entry::probes).orElse(0L);
-        if ((isNew && (published.count(next.name()) >= MAX_INSTANCES / 2 || published.count() >= MAX_INSTANCES))
-                || (hasMoreProbes
-                        && (probes(entry -> entry.name().equals(next.name())) >= MAX_PROBES / 2
-                                || probes(entry -> true) >= MAX_PROBES))) {
+        if (next.service != null && !published.has(next.service)) {
+            requireShare("instances", published.count(next.name()) + 1, published.count() + 1, MAX_INSTANCES);
+        }
+        long probes = next.probes() - find(id).map(Entry::probes).orElse(0L);
+        if (probes > 0) {
+            requireShare(
+                    "checks that it runs itself",
+                    probes + probes(entry -> entry.name().equals(next.name())),
+                    probes + probes(entry -> true),
+                    MAX_PROBES);
+        }
+        if (next.service != null) {
+            requireShare(
+                    "bytes of registrations",
+                    length + published.bytes(next.name()),
+                    length + published.bytes(),
+                    MAX_BYTES);
+        }
+    }
+
+    private static void requireShare(String what, long ofService, long ofAll, long limit) {
+        if (ofService > limit / 2 || ofAll > limit) {
             throw new RefusedException(
                     429,
-                    "an agent takes " + MAX_INSTANCES + " instances and " + MAX_PROBES
-                            + " checks that it runs itself, half of them for one service; deregister some,"
-                            + " or use another agent");
+                    "this agent takes " + limit + " " + what
+                            + ", half of them for one service; deregister some, or use another agent");
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** The blocking queries that wait for the index of a topic to rise. They need no threads. Belongs to the event loop. */
 // The ignored futures are the last stages of their chains.
@@ -47,6 +48,10 @@ final class ParkedQueries {
                 .filter(query -> query.index() < index || index == Long.MAX_VALUE)
                 .toList()
                 .forEach(query -> query.woken().complete(null));
+    }
+
+    void wakeAll(Predicate<Object> topics, long index) {
+        byTopic.keySet().stream().filter(topics).toList().forEach(topic -> wake(topic, index));
     }
 
     boolean isWaitedFor(Object topic) {

@@ -55,6 +55,7 @@ final class PublishedInstances {
     private final Map<Key, Registration> registrations = new ConcurrentHashMap<>();
 
     private final Map<Key, Future<?>> draining = new HashMap<>();
+    private final Map<Key, Integer> sizes = new HashMap<>();
 
     /** The registrations of each name, with those that are still being closed. */
     private final Map<String, Integer> counts = new HashMap<>();
@@ -85,6 +86,18 @@ final class PublishedInstances {
         return counts.values().stream().mapToInt(count -> count).sum();
     }
 
+    /** Returns about how large the registrations of a service are. */
+    long bytes(String name) {
+        return sizes.entrySet().stream()
+                .filter(each -> each.getKey().name().equals(name))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
+    long bytes() {
+        return sizes.values().stream().mapToLong(size -> size).sum();
+    }
+
     /** Thread-safe. */
     List<ServiceDefinitionFolder.Status> statuses() {
         return registrations.entrySet().stream()
@@ -100,6 +113,7 @@ final class PublishedInstances {
         ServiceInstance instance = next.toRegistry(
                 zone,
                 registration == null ? Instant.now() : registration.instance().registeredAt());
+        sizes.put(key, instance.attributes().origin().length());
         if (registration == null) {
             registration = discovery.register(new RegistrationRequest(
                     instance.service(),
@@ -129,7 +143,10 @@ final class PublishedInstances {
                 .handle((revision, late) -> {
                     if (late != null && registration.state() == RegistrationState.REFUSED) {
                         throw new RefusedException(
-                                500, "the agent has saved it and keeps trying, but " + registration.problem());
+                                500,
+                                "the agent has saved it and keeps trying, but " + registration.problem()
+                                        + "; if the agent's own user lacks the grant, see \"Users\" in"
+                                        + " docs/use/consul.md");
                     }
                     return revision;
                 });
@@ -148,6 +165,7 @@ final class PublishedInstances {
     private void close(Key key, Registration registration) {
         draining.remove(key);
         registrations.remove(key);
+        sizes.remove(key);
         CompletableFuture.runAsync(() -> registration.close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY), background)
                 .whenCompleteAsync(
                         (closed, failure) ->

@@ -2,6 +2,7 @@ package dev.pharos.agent.eureka;
 
 import dev.pharos.agent.front.Front;
 import dev.pharos.agent.front.GuardedView;
+import dev.pharos.agent.front.User;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Duration;
@@ -11,8 +12,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,22 +30,29 @@ import org.jspecify.annotations.Nullable;
 final class Applications {
     static final Duration DELTA_TIME = Duration.ofMinutes(3);
 
-    private static final int MAX_CHANGES = 50_000;
+    /** The service's setting with the virtual addresses that it may have in a cluster with users. */
+    static final String ADDRESSES = "eureka-vips";
+
+    private static final long MAX_CHANGED_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    private static final int ENTRY_BYTES = 4000;
+
+    /** @param addresses those that an instance may have beside its name; empty for any */
+    private record Rules(int unit, Optional<Set<String>> addresses) {}
 
     /** An instance, which is rendered once for each format. Thread-safe. */
     static final class Entry {
         final ServiceInstance source;
         final EurekaStatus status;
         final String app;
-        private final int unit;
+        private final Rules rules;
         private final boolean isDeleted;
         private volatile @Nullable String json;
         private volatile @Nullable String xml;
         private final Map<String, String> addresses;
 
-        private Entry(ServiceInstance source, int unit, boolean isDeleted) {
+        private Entry(ServiceInstance source, Rules rules, boolean isDeleted) {
             this.source = source;
-            this.unit = unit;
+            this.rules = rules;
             this.isDeleted = isDeleted;
             EurekaInstance shown = shown();
             this.status = shown.status();
@@ -51,13 +62,18 @@ final class Applications {
 
         /** A tree of JSON takes ten times the memory of its text, so it isn't kept. */
         private EurekaInstance shown() {
-            EurekaInstance shown = EurekaInstance.of(source, unit);
+            EurekaInstance full = EurekaInstance.of(source, rules.unit());
+            EurekaInstance shown = rules.addresses().map(full::limitedTo).orElse(full);
             return isDeleted ? shown.with("actionType", "DELETED") : shown;
         }
 
         /** @param field {@code vipAddress} or {@code secureVipAddress}, which are lists with commas */
         boolean hasAddress(String field, String name) {
             return Stream.of(addresses.getOrDefault(field, "").split(",")).anyMatch(name::equalsIgnoreCase);
+        }
+
+        private long bytes() {
+            return ENTRY_BYTES + 8L * source.attributes().origin().length();
         }
 
         String json() {
@@ -80,7 +96,9 @@ final class Applications {
     }
 
     /** @param version that of its last change */
-    record Application(List<Entry> instances, long version) {}
+    record Application(List<ServiceSnapshot> spellings, List<Entry> instances, long version) {
+        static final Application NONE = new Application(List.of(), List.of(), 0);
+    }
 
     /**
      * An immutable state.
@@ -88,7 +106,7 @@ final class Applications {
      * @param byName in lower case
      * @param changed the last state of each instance that has changed recently
      */
-    record State(Map<String, Application> byName, List<Entry> changed, long version) {
+    record State(Map<String, Application> byName, List<Entry> changed, boolean hasAllChanges, long version) {
         Stream<Entry> instances() {
             return byName.values().stream().flatMap(application -> application.instances().stream());
         }
@@ -107,8 +125,14 @@ final class Applications {
     /** By application and id, the oldest first. */
     private final Map<List<String>, Change> changes = new LinkedHashMap<>();
 
+    private long changedBytes;
+
+    /** Until then, a change is missing that was dropped for lack of room. */
+    private long incompleteUntil = System.nanoTime();
+
+    private boolean hasUsers;
     private long version;
-    private State state = new State(Map.of(), List.of(), 0);
+    private State state = new State(Map.of(), List.of(), true, 0);
 
     Applications(Front front) {
         this.view = front.follow(front.registry().site(), this::onChange).orElseThrow();
@@ -119,26 +143,48 @@ final class Applications {
     }
 
     /** Fails if the view can't be trusted. */
-    CompletableFuture<State> current() {
+    CompletableFuture<State> current(User user) {
         return view.current().thenApply(ready -> {
+            if (hasUsers == user.isGuest()) {
+                hasUsers = !user.isGuest();
+                onChange(byName.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, each -> each.getValue().spellings())));
+            }
             forgetOldChanges();
             if (state.version() != version) {
                 state = new State(
                         new HashMap<>(byName),
                         changes.values().stream().map(Change::entry).toList(),
+                        System.nanoTime() - incompleteUntil >= 0,
                         version);
             }
             return state;
         });
     }
 
+    /** Returns the virtual addresses, in lower case, that the settings of a service allow. */
+    Set<String> allowedAddresses(String name) {
+        return allowedAddresses(byName.getOrDefault(name, Application.NONE).spellings());
+    }
+
+    private static Set<String> allowedAddresses(List<ServiceSnapshot> spellings) {
+        return spellings.stream()
+                .flatMap(snapshot -> snapshot.settings().get(ADDRESSES).stream())
+                .flatMap(list -> Stream.of(GuardedView.fold(list).split(",")))
+                .collect(Collectors.toSet());
+    }
+
     private void forgetOldChanges() {
-        Iterator<Change> oldest = changes.values().iterator();
-        while (oldest.hasNext()
-                && (System.nanoTime() - oldest.next().atNanos() > DELTA_TIME.toNanos()
-                        || changes.size() > MAX_CHANGES)) {
+        for (Iterator<Change> oldest = changes.values().iterator(); oldest.hasNext(); version++) {
+            Change change = oldest.next();
+            long endsAt = change.atNanos() + DELTA_TIME.toNanos();
+            if (System.nanoTime() - endsAt < 0 && changedBytes <= MAX_CHANGED_BYTES) {
+                return;
+            }
             oldest.remove();
-            version++;
+            changedBytes -= change.entry().bytes();
+            incompleteUntil = endsAt;
         }
     }
 
@@ -150,27 +196,29 @@ final class Applications {
 
     private void update(String name, List<ServiceSnapshot> spellings) {
         Map<String, Entry> before = new HashMap<>();
-        byName.getOrDefault(name, new Application(List.of(), 0))
-                .instances()
-                .forEach(entry -> before.put(entry.source.id(), entry));
+        byName.getOrDefault(name, Application.NONE).instances().forEach(entry -> before.put(entry.source.id(), entry));
         Map<String, ServiceInstance> instances = new TreeMap<>();
         spellings.forEach(snapshot -> snapshot.instances().forEach(instance -> instances.put(instance.id(), instance)));
-        int unit = GuardedView.weightUnit(instances.values());
+        Rules rules = new Rules(
+                GuardedView.weightUnit(instances.values()),
+                hasUsers ? Optional.of(allowedAddresses(spellings)) : Optional.empty());
         List<Entry> after = new ArrayList<>();
         for (ServiceInstance instance : instances.values()) {
             Entry old = before.remove(instance.id());
             after.add(
-                    old != null && old.source.equals(instance) && old.unit == unit
+                    old != null && old.source.equals(instance) && old.rules.equals(rules)
                             ? old
-                            : note(name, new Entry(instance, unit, false)));
+                            : note(name, new Entry(instance, rules, false)));
         }
-        before.values().forEach(gone -> note(name, new Entry(gone.source, gone.unit, true)));
-        byName.compute(name, (same, previous) -> after.isEmpty() ? null : new Application(after, version));
+        before.values().forEach(gone -> note(name, new Entry(gone.source, gone.rules, true)));
+        byName.compute(
+                name, (same, previous) -> spellings.isEmpty() ? null : new Application(spellings, after, version));
     }
 
     private Entry note(String name, Entry entry) {
         List<String> key = List.of(name, entry.source.id());
-        changes.remove(key);
+        Change replaced = changes.remove(key);
+        changedBytes += entry.bytes() - (replaced == null ? 0 : replaced.entry().bytes());
         changes.put(key, new Change(entry, System.nanoTime()));
         return entry;
     }

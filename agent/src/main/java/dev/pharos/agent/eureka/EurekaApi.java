@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.eureka.Applications.Entry;
 import dev.pharos.agent.eureka.Applications.State;
+import dev.pharos.agent.front.AnswerCache;
 import dev.pharos.agent.front.Front;
 import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.JsonFields;
@@ -14,7 +15,6 @@ import dev.pharos.agent.front.User;
 import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
-import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
@@ -39,8 +39,11 @@ public final class EurekaApi implements HttpService.Handler {
     private final DiscoveryKeys keys;
     private final Applications applications;
 
-    /** The addresses whose last fetch the delta still reaches back to. Counts alone would miss a replaced instance. */
-    private final Cache<Tenant, Boolean> recentClients = Caffeine.newBuilder()
+    /**
+     * The addresses and users whose last fetch the delta still reaches back to. Counts alone would miss a replaced
+     * instance.
+     */
+    private final Cache<Object, Boolean> recentClients = Caffeine.newBuilder()
             .maximumSize(MAX_CLIENTS)
             .expireAfterWrite(Applications.DELTA_TIME.minusSeconds(10))
             .executor(Runnable::run)
@@ -55,6 +58,9 @@ public final class EurekaApi implements HttpService.Handler {
 
     @Override
     public CompletableFuture<Reply> handle(Request request) {
+        if (request.path().equals("/actuator/health")) {
+            return applications.view().current().thenApply(ready -> Reply.json(200, "{\"status\":\"UP\"}"));
+        }
         Matcher base = BASE.matcher(request.path());
         if (!base.find()) {
             throw unknownPath();
@@ -62,7 +68,7 @@ public final class EurekaApi implements HttpService.Handler {
         List<String> path = List.of(request.path().substring(base.end()).split("/+"));
         return front.user(request, "")
                 .thenCompose(user -> request.method().equals("GET")
-                        ? applications.current().thenCompose(state -> read(request, user, path, state))
+                        ? applications.current(user).thenCompose(state -> read(request, user, path, state))
                         : change(request, user, path));
     }
 
@@ -77,13 +83,15 @@ public final class EurekaApi implements HttpService.Handler {
         Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
         Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
         String name = path.size() > 1 ? path.get(1) : "";
-        boolean isRecent =
-                path.equals(List.of("apps", "delta")) && recentClients.asMap().put(request.client(), true) != null;
-        List<Object> question = List.of(path, format, user.rights(), isRecent);
+        boolean isRecent = path.equals(List.of("apps", "delta"))
+                && recentClients.asMap().put(List.of(request.client(), user.name()), true) != null
+                && state.hasAllChanges();
+        AnswerCache.Question question =
+                new AnswerCache.Question(request, user, List.of(path, format, user.rights(), isRecent), 0);
         Supplier<Reply> render;
         switch (path.equals(List.of("apps", "delta")) ? "delta" : path.get(0) + "/" + (path.size() - 1)) {
             case "apps/0" -> {
-                recentClients.put(request.client(), true);
+                recentClients.put(List.of(request.client(), user.name()), true);
                 render = () -> format.applications(all.get(), all.get(), 1);
             }
             case "delta" ->
@@ -100,7 +108,7 @@ public final class EurekaApi implements HttpService.Handler {
             case "instances/1" -> render = () -> instance(all.get(), name, format);
             case "apps/1", "apps/2" -> {
                 Applications.Application application =
-                        state.byName().getOrDefault(GuardedView.fold(name), new Applications.Application(List.of(), 0));
+                        state.byName().getOrDefault(GuardedView.fold(name), Applications.Application.NONE);
                 if (application.instances().stream().noneMatch(isReadable)) {
                     user.requireRead(keys.servicePrefix(GuardedView.fold(name)));
                     return CompletableFuture.completedFuture(Reply.empty(404));
@@ -108,7 +116,6 @@ public final class EurekaApi implements HttpService.Handler {
                 Stream<Entry> readable = application.instances().stream().filter(isReadable);
                 return front.answers()
                         .get(
-                                request,
                                 question,
                                 application.version(),
                                 () -> path.size() == 2
@@ -117,7 +124,7 @@ public final class EurekaApi implements HttpService.Handler {
             }
             default -> throw unknownPath();
         }
-        return front.answers().get(request, question, state.version(), render);
+        return front.answers().get(question, state.version(), render);
     }
 
     private static Reply instance(Stream<Entry> entries, String id, Format format) {
@@ -143,6 +150,7 @@ public final class EurekaApi implements HttpService.Handler {
             require(
                     GuardedView.fold(instance.app()).equals(service),
                     "Mismatched appName, expecting " + path.get(1) + " but was " + instance.app());
+            requireOwnAddresses(user, instance);
             return answer(new InstanceWriter(user, keys, service, instance.id()).register(instance), 204);
         }
         String action = request.method() + " "
@@ -158,8 +166,22 @@ public final class EurekaApi implements HttpService.Handler {
                         .thenApply(isKnown -> Reply.empty(isKnown ? 200 : 404));
             case "DELETE ID" -> answer(writer.cancel(), 200);
             case "PUT ID/metadata" -> answer(writer.update(instance -> withMetadata(instance, request)), 200);
-            default -> answer(applications.current().thenCompose(state -> setStatus(request, user, path, state)), 200);
+            default ->
+                answer(applications.current(user).thenCompose(state -> setStatus(request, user, path, state)), 200);
         };
+    }
+
+    /** The view enforces this, because a user can also write its keys directly. Here, the caller learns of it. */
+    private void requireOwnAddresses(User user, EurekaInstance instance) {
+        String service = GuardedView.fold(instance.app());
+        if (!user.isGuest()
+                && !instance.limitedTo(applications.allowedAddresses(service)).equals(instance)) {
+            throw new RefusedException(
+                    403,
+                    "Permission denied: a vipAddress must be the application's name, unless an operator"
+                            + " runs pharos services settings "
+                            + service + " " + Applications.ADDRESSES + "=NAME,NAME");
+        }
     }
 
     private CompletableFuture<Reply> answer(CompletableFuture<Boolean> change, int status) {

@@ -172,6 +172,25 @@ record EurekaInstance(JsonObject json) {
         return Map.of("vipAddress", text("vipAddress"), "secureVipAddress", text("secureVipAddress"));
     }
 
+    /**
+     * Returns this instance with only those of its virtual addresses that it may have. Spring finds services by them,
+     * so any other would take the calls of another service.
+     *
+     * @param others in lower case; its own name is always allowed
+     */
+    EurekaInstance limitedTo(Set<String> others) {
+        EurekaInstance limited = this;
+        for (Map.Entry<String, String> field : addresses().entrySet()) {
+            String allowed = Stream.of(field.getValue().split(","))
+                    .filter(name -> name.equalsIgnoreCase(app()) || others.contains(GuardedView.fold(name)))
+                    .collect(Collectors.joining(","));
+            if (!allowed.equals(field.getValue())) {
+                limited = limited.with(field.getKey(), allowed.isEmpty() ? GuardedView.fold(app()) : allowed);
+            }
+        }
+        return limited;
+    }
+
     /** Replaces a field. */
     EurekaInstance with(String name, Object value) {
         return new EurekaInstance(JsonBuilder.copyOf(json).with(name, value).build());

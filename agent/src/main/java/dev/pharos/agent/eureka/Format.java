@@ -2,8 +2,8 @@ package dev.pharos.agent.eureka;
 
 import com.google.gson.JsonPrimitive;
 import dev.pharos.agent.eureka.Applications.Entry;
+import dev.pharos.agent.front.AnswerWriter;
 import dev.pharos.client.internal.program.HttpService.Reply;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -15,11 +15,17 @@ enum Format {
     XML;
 
     Reply instance(Entry entry) {
-        return reply(this == JSON ? "{\"instance\":" + entry.json() + "}" : entry.xml());
+        AnswerWriter text = new AnswerWriter();
+        text.write(this == JSON ? "{\"instance\":" + entry.json() + "}" : entry.xml());
+        return reply(text);
     }
 
     Reply application(List<Entry> entries) {
-        return reply(this == JSON ? "{\"application\":" + group(entries) + "}" : group(entries));
+        AnswerWriter text = new AnswerWriter();
+        text.write(this == JSON ? "{\"application\":" : "");
+        write(entries, text);
+        text.write(this == JSON ? "}" : "");
+        return reply(text);
     }
 
     /** @param counted all instances that the client should have afterwards */
@@ -30,40 +36,38 @@ enum Format {
                 .stream()
                 .map(count -> count.getKey() + "_" + count.getValue() + "_")
                 .collect(Collectors.joining());
-        Stream<String> groups =
-                listed
-                        .collect(Collectors.groupingBy(entry -> entry.app, TreeMap::new, Collectors.toList()))
-                        .values()
-                        .stream()
-                        .map(this::group);
-        return reply(
-                this == JSON
-                        ? groups.collect(Collectors.joining(
-                                ",",
-                                "{\"applications\":{\"versions__delta\":\"" + version + "\",\"apps__hashcode\":\""
-                                        + hash + "\",\"application\":[",
-                                "]}}"))
-                        : groups.collect(Collectors.joining(
-                                "",
-                                "<applications><versions__delta>" + version + "</versions__delta><apps__hashcode>"
-                                        + hash + "</apps__hashcode>",
-                                "</applications>")));
+        AnswerWriter text = new AnswerWriter();
+        text.write((this == JSON
+                        ? "{\"applications\":{\"versions__delta\":\"%d\",\"apps__hashcode\":\"%s\",\"application\":["
+                        : "<applications><versions__delta>%d</versions__delta><apps__hashcode>%s</apps__hashcode>")
+                .formatted(version, hash));
+        String separator = "";
+        for (List<Entry> entries : listed.collect(
+                        Collectors.groupingBy(entry -> entry.app, TreeMap::new, Collectors.toList()))
+                .values()) {
+            text.write(separator);
+            write(entries, text);
+            separator = this == JSON ? "," : "";
+        }
+        text.write(this == JSON ? "]}}" : "</applications>");
+        return reply(text);
     }
 
-    private String group(List<Entry> entries) {
+    private void write(List<Entry> entries, AnswerWriter text) {
         JsonPrimitive name = new JsonPrimitive(entries.get(0).app);
-        return this == JSON
-                ? entries.stream()
-                        .map(Entry::json)
-                        .collect(Collectors.joining(",", "{\"name\":" + name + ",\"instance\":[", "]}"))
-                : entries.stream()
-                        .map(Entry::xml)
-                        .collect(Collectors.joining(
-                                "", "<application>" + EurekaXml.write("name", name), "</application>"));
+        if (this == JSON) {
+            text.writeAll(
+                    "{\"name\":" + name + ",\"instance\":[", entries.stream().map(Entry::json), ",", "]}");
+        } else {
+            text.writeAll(
+                    "<application>" + EurekaXml.write("name", name),
+                    entries.stream().map(Entry::xml),
+                    "",
+                    "</application>");
+        }
     }
 
-    private Reply reply(String text) {
-        return Reply.of(
-                200, this == JSON ? "application/json" : "application/xml", text.getBytes(StandardCharsets.UTF_8));
+    private Reply reply(AnswerWriter text) {
+        return text.toReply(this == JSON ? "application/json" : "application/xml");
     }
 }

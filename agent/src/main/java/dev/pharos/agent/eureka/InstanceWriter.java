@@ -106,6 +106,10 @@ final class InstanceWriter {
                 MAX_ATTEMPTS,
                 () -> read().thenCompose(pair -> {
                     Optional<Stored> before = decode(pair);
+                    if (pair.isPresent() && before.isEmpty()) {
+                        throw new RefusedException(
+                                409, service + "/" + id + " was registered in another way; use another instanceId");
+                    }
                     EurekaInstance next = given.registeredOver(before.map(Stored::instance));
                     ServiceInstance instance =
                             stamped(next, before.map(Stored::registeredAt).orElseGet(Instant::now));

@@ -5,15 +5,18 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
 import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.wire.internal.budget.Tenant;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import java.util.zip.GZIPOutputStream;
 
@@ -26,6 +29,9 @@ public final class AnswerCache {
 
     private static final int MAX_WAITING = 50_000;
 
+    /** What the waiting answers of one tenant may keep in memory, and half of that of all. */
+    private static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
     private final FairExecutor renderer;
     private final Cache<Key, Answer> answers = Caffeine.newBuilder()
             .maximumWeight(Runtime.getRuntime().maxMemory() / 8)
@@ -33,6 +39,17 @@ public final class AnswerCache {
             .expireAfterAccess(Duration.ofMinutes(15))
             .executor(Runnable::run)
             .build();
+
+    /** Guarded by {@code this}. */
+    private final Map<Tenant, Long> heldBytes = new HashMap<>();
+
+    /**
+     * What is asked.
+     *
+     * @param identity a value with all that the answer depends on, apart from the version of the data
+     * @param heldBytes how much data stays in memory only until the answer is rendered
+     */
+    public record Question(Request request, User user, Object identity, long heldBytes) {}
 
     private record Key(Object question, boolean isCompressed) {}
 
@@ -45,22 +62,59 @@ public final class AnswerCache {
     /**
      * Returns an answer. The future may complete on another thread.
      *
-     * @param question a value with all that the answer depends on, apart from the version of the data
      * @param render runs on another thread, so it may only use immutable values
      */
-    public CompletableFuture<Reply> get(Request request, Object question, long version, Supplier<Reply> render) {
-        Key key = new Key(question, request.header("Accept-Encoding").contains("gzip"));
+    public CompletableFuture<Reply> get(Question question, long version, Supplier<Reply> render) {
+        Key key = new Key(
+                question.identity(),
+                question.request().header("Accept-Encoding").contains("gzip"));
         Answer known = answers.getIfPresent(key);
         if (known != null && known.version() == version) {
             return known.reply();
         }
-        CompletableFuture<Reply> reply = CompletableFuture.supplyAsync(
-                () -> key.isCompressed() ? compress(render.get()) : render.get(), renderer.of(request.client()));
+        Tenant tenant = question.user().tenant(question.request());
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        hold(tenant, question.heldBytes());
         Answer waiting = new Answer(version, reply, 0);
         answers.put(key, waiting);
-        Future<?> unused = reply.thenAccept(done -> answers.asMap()
-                .replace(key, waiting, new Answer(version, reply, done.body().remaining())));
-        return reply;
+        Future<?> unused = reply.whenComplete((done, failure) -> {
+            release(tenant, question.heldBytes());
+            answers.asMap()
+                    .replace(
+                            key,
+                            waiting,
+                            new Answer(
+                                    version,
+                                    reply,
+                                    done == null ? 0 : done.body().remaining()));
+        });
+        try {
+            return reply.completeAsync(
+                    () -> key.isCompressed() ? compress(render.get()) : render.get(), renderer.of(tenant));
+        } catch (RejectedExecutionException busy) {
+            answers.invalidate(key);
+            reply.completeExceptionally(busy);
+            return reply;
+        }
+    }
+
+    private synchronized void hold(Tenant tenant, long bytes) {
+        if (bytes > 0) {
+            long own = heldBytes.getOrDefault(tenant, 0L);
+            if (own > MAX_HELD_BYTES
+                    || (own > 0
+                            && heldBytes.values().stream()
+                                            .mapToLong(held -> held)
+                                            .sum()
+                                    > 2 * MAX_HELD_BYTES)) {
+                throw new RefusedException(429, "too many large answers are waiting for the " + tenant + "; try again");
+            }
+            heldBytes.put(tenant, own + bytes);
+        }
+    }
+
+    private synchronized void release(Tenant tenant, long bytes) {
+        heldBytes.computeIfPresent(tenant, (same, held) -> held == bytes ? null : held - bytes);
     }
 
     private static Reply compress(Reply plain) {

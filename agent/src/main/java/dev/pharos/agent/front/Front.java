@@ -44,7 +44,7 @@ import java.util.regex.Pattern;
 public final class Front implements AutoCloseable {
     /** Limits the keys of one answer, so that a few reads of a large store don't fill the heap. */
     public static final int MAX_RESPONSE_BYTES =
-            (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64);
+            (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 128);
 
     /** The largest value of a key in Consul. */
     private static final int MAX_BODY_BYTES = 512 << 10;
@@ -115,6 +115,20 @@ public final class Front implements AutoCloseable {
         return registry.catalogs()
                 .apply(site)
                 .map(catalog -> new GuardedView(catalog, registry.maxAge(), loop, listener));
+    }
+
+    /** The listener runs on the event loop whenever a user's rights are found to have changed. Call it there. */
+    public void onRightsChange(Runnable listener) {
+        users.onRightsChange(listener);
+    }
+
+    /** Returns whether a call has failed because no member has answered, and not because one has refused it. */
+    public static boolean isOutage(Throwable failure) {
+        Throwable cause = CompletionCause.of(failure);
+        return cause instanceof TimeoutException
+                || (cause instanceof CallFailedException call
+                        && call.isTransient()
+                        && !call.is(EtcdError.TOO_MANY_REQUESTS));
     }
 
     /**

@@ -38,7 +38,9 @@ public final class GuardedView {
     /** Gets the changes on the event loop. */
     @FunctionalInterface
     public interface Listener {
-        /** Gets the changed names in lower case, each with the services that have such a name; none if they are gone. */
+        /**
+         * Gets the changed names in lower case, each with the services that have such a name; none if they are gone.
+         */
         void onChange(Map<String, List<ServiceSnapshot>> changed);
     }
 
@@ -85,9 +87,8 @@ public final class GuardedView {
                 throw new RefusedException(
                         503,
                         "the agent has no view of the services that it can trust: " + problem
-                                + catalog.refusal()
-                                        .map(reason -> " (" + reason + ")")
-                                        .orElse("") + "; pharos doctor --agent says more");
+                                + (catalog.refusal().isPresent() ? ", and refuses the agent's own user" : "")
+                                + "; the agent's log says more");
             }
         });
     }
@@ -109,9 +110,8 @@ public final class GuardedView {
             return "the cluster last answered " + catalog.age().toSeconds() + " s ago";
         }
         if (now != seen) {
-            Map<String, ServiceSnapshot> before = Objects.requireNonNullElse(seen, Map.of());
+            listener.onChange(differences(Objects.requireNonNullElse(seen, Map.of()), now));
             seen = now;
-            listener.onChange(differences(before, now));
         }
         return "";
     }

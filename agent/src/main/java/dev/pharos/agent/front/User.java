@@ -1,6 +1,8 @@
 package dev.pharos.agent.front;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.value.KeyRange;
 
 /**
@@ -10,17 +12,27 @@ import dev.pharos.wire.value.KeyRange;
  * @param rights for what the agent serves or does by itself
  */
 public record User(String name, Client client, Rights rights) {
+    /** Whether this stands for every caller, because the cluster has no users. */
+    public boolean isGuest() {
+        return name.isEmpty();
+    }
+
+    /** Returns who is charged for a request. */
+    public Tenant tenant(Request request) {
+        return isGuest() ? request.client() : new Tenant(Tenant.Kind.USER, name);
+    }
+
     /** Refuses the request unless the user may read all keys with this prefix. */
     public void requireRead(String prefix) {
         if (!rights.mayRead(prefix)) {
-            throw denied("read " + prefix, "--calls SERVICE or --reads PREFIX");
+            throw denied("read " + prefix, "--reads " + prefix);
         }
     }
 
     /** Refuses the request unless the user may write these keys. */
     public void requireWrite(KeyRange keys) {
         if (!rights.mayWrite(keys)) {
-            throw denied("write " + keys.key().toUtf8(), "--keys PREFIX, or use the user of that service");
+            throw denied("write " + keys.key().toUtf8(), "--keys " + keys.key().toUtf8() + ", or a shorter prefix");
         }
     }
 

@@ -19,13 +19,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,32 +47,33 @@ final class Users implements AutoCloseable {
     private static final long PATIENCE_MILLIS = 500;
 
     private static final int MAX_USERS = 10_000;
-    private static final int MAX_WAITING_LOGINS = 100;
-    private static final long PAUSE_AFTER_REFUSAL_MILLIS = 250;
+
+    /** All is asked again regularly, so that an outage doesn't bring back what was known long ago. */
+    private static final long CHECK_SECONDS = 5;
+
+    private static final Duration IDLE_RIGHTS_LIFETIME = Duration.ofSeconds(30);
 
     private final Client cluster;
-    private final Executor loop;
+    private final ScheduledExecutorService loop;
     private final String defaultToken;
     private final Path openMarker;
     private final User guest;
     private final Remembered<Boolean> isOpen;
     private final Cache<String, Login> accepted;
 
-    /** Logins that haven't succeeded yet, by their tokens. Those of one address are tried one after the other. */
+    /** Logins that haven't succeeded yet, by their tokens. */
     private final Map<String, CompletableFuture<User>> pending = new HashMap<>();
 
-    private final Map<Tenant, Turn> turns = new HashMap<>();
+    private final LoginQueue logins;
+    private final List<Runnable> rightsListeners = new ArrayList<>();
 
     private record Login(Client client, Remembered<User> user) {}
 
-    /** @param free completes when the last waiting login of an address is over */
-    private record Turn(int waiting, CompletableFuture<?> free) {}
-
     /**
-     * @param defaultToken for callers without one; may be empty
+     * @param defaultToken for callers without a token of this form; may be empty
      * @param openMarker a file that exists while the cluster has no users, for a start during an outage
      */
-    Users(Client cluster, Executor loop, String defaultToken, Path openMarker) {
+    Users(Client cluster, ScheduledExecutorService loop, String defaultToken, Path openMarker) {
         this.cluster = cluster;
         this.loop = loop;
         this.defaultToken = defaultToken;
@@ -81,11 +83,29 @@ final class Users implements AutoCloseable {
         this.isOpen = new Remembered<>(OPENNESS_LIFETIME, this::askIfOpen, Files.exists(openMarker) ? true : null);
         this.accepted = Caffeine.newBuilder()
                 .maximumSize(MAX_USERS)
-                .expireAfterAccess(Duration.ofDays(1))
+                .expireAfterAccess(Duration.ofHours(1))
                 .executor(loop)
                 .<String, Login>removalListener((token, login, cause) ->
                         Objects.requireNonNull(login).client().close())
                 .build();
+        this.logins = new LoginQueue(loop);
+        Future<?> unused = loop.scheduleWithFixedDelay(this::checkAll, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void checkAll() {
+        isOpen.askIfOlder(OPENNESS_LIFETIME);
+        accepted.asMap().forEach((token, login) -> {
+            if (login.user().current.isCompletedExceptionally()) {
+                accepted.invalidate(token);
+            } else {
+                login.user().askIfOlder(IDLE_RIGHTS_LIFETIME);
+            }
+        });
+    }
+
+    /** The listener runs whenever a user's rights are found to have changed. */
+    void onRightsChange(Runnable listener) {
+        rightsListeners.add(listener);
     }
 
     /** Completes on the event loop. Fails with 401 if the token is missing or wrong. */
@@ -93,7 +113,7 @@ final class Users implements AutoCloseable {
         return isOpen.get()
                 .thenCompose(open -> open
                         ? CompletableFuture.completedFuture(guest)
-                        : logIn(token.isEmpty() ? defaultToken : token, address));
+                        : logIn(token.contains(":") ? token : defaultToken, address));
     }
 
     private CompletableFuture<Boolean> askIfOpen() {
@@ -145,29 +165,13 @@ final class Users implements AutoCloseable {
                     "Permission denied: this cluster has users; send NAME:PASSWORD of one, as Consul's"
                             + " token or in Eureka's URL");
         }
-        return pending.computeIfAbsent(token, first -> inTurn(token, address));
-    }
-
-    /** The members slow down an address that sends wrong passwords, and all callers share that of the agent. */
-    private CompletableFuture<User> inTurn(String token, Tenant address) {
-        Turn last = turns.getOrDefault(address, new Turn(0, CompletableFuture.completedFuture(null)));
-        if (last.waiting() >= MAX_WAITING_LOGINS) {
-            throw new RefusedException(429, "too many logins from your address are waiting; try again");
+        CompletableFuture<User> first = pending.get(token);
+        if (first == null) {
+            first = logins.submit(token.substring(0, token.indexOf(':')), address, () -> tryFirst(token))
+                    .whenComplete((user, failure) -> pending.remove(token));
+            pending.put(token, first);
         }
-        CompletableFuture<User> user = last.free().thenComposeAsync(free -> tryFirst(token), loop);
-        Executor later = CompletableFuture.delayedExecutor(PAUSE_AFTER_REFUSAL_MILLIS, TimeUnit.MILLISECONDS, loop);
-        CompletableFuture<?> free = user.exceptionallyAsync(failure -> guest, later)
-                .thenRunAsync(
-                        () -> {
-                            pending.remove(token);
-                            turns.computeIfPresent(
-                                    address,
-                                    (same, turn) ->
-                                            turn.waiting() == 1 ? null : new Turn(turn.waiting() - 1, turn.free()));
-                        },
-                        loop);
-        turns.put(address, new Turn(last.waiting() + 1, free));
-        return user;
+        return first;
     }
 
     private CompletableFuture<User> tryFirst(String token) {
@@ -226,25 +230,30 @@ final class Users implements AutoCloseable {
 
     /** An answer of the cluster that is asked for again when it is old. A refusal ends it, but an outage doesn't. */
     private final class Remembered<T> {
-        private final long lifetimeNanos;
+        private final Duration lifetime;
         private final Supplier<CompletableFuture<T>> question;
         private @Nullable T known;
         private long askedAt;
         private boolean isAsking;
+        private boolean wasAsked;
         private CompletableFuture<T> current = new CompletableFuture<>();
 
         Remembered(Duration lifetime, Supplier<CompletableFuture<T>> question, @Nullable T known) {
-            this.lifetimeNanos = lifetime.toNanos();
+            this.lifetime = lifetime;
             this.question = question;
             this.known = known;
-            this.askedAt = System.nanoTime() - lifetimeNanos;
+            this.askedAt = System.nanoTime() - lifetime.toNanos();
         }
 
         CompletableFuture<T> get() {
-            if (!isAsking && System.nanoTime() - askedAt >= lifetimeNanos) {
+            askIfOlder(lifetime);
+            return current;
+        }
+
+        void askIfOlder(Duration age) {
+            if (!isAsking && System.nanoTime() - askedAt >= age.toNanos()) {
                 ask();
             }
-            return current;
         }
 
         private void ask() {
@@ -253,27 +262,30 @@ final class Users implements AutoCloseable {
             CompletableFuture<T> answer = new CompletableFuture<>();
             current = answer;
             T old = known;
-            if (old != null) {
+            // What an earlier run has known counts only after the cluster has had its whole time.
+            if (old != null && wasAsked) {
                 CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS, loop)
                         .execute(() -> answer.complete(old));
             }
-            Future<?> unused = question.get()
-                    .whenCompleteAsync(
-                            (value, failure) -> {
-                                isAsking = false;
-                                known = failure == null
-                                        ? value
-                                        : CompletionCause.of(failure) instanceof RefusedException ? null : old;
-                                current = known != null
-                                        ? CompletableFuture.completedFuture(known)
-                                        : CompletableFuture.failedFuture(failure);
-                                if (known != null) {
-                                    answer.complete(known);
-                                } else {
-                                    answer.completeExceptionally(failure);
-                                }
-                            },
-                            loop);
+            Future<?> unused =
+                    question.get().whenCompleteAsync((value, failure) -> onAnswer(value, failure, answer), loop);
+        }
+
+        private void onAnswer(@Nullable T value, @Nullable Throwable failure, CompletableFuture<T> answer) {
+            T old = known;
+            isAsking = false;
+            wasAsked = true;
+            known = failure == null ? value : Front.isOutage(failure) ? old : null;
+            if (known == null) {
+                current = CompletableFuture.failedFuture(failure);
+                answer.completeExceptionally(failure);
+                return;
+            }
+            current = CompletableFuture.completedFuture(known);
+            if (old != null && !old.equals(known)) {
+                rightsListeners.forEach(Runnable::run);
+            }
+            answer.complete(known);
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.pharos.cli.services.registry.InstanceRecord;
 import dev.pharos.client.lease.LeaseInfo;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceOverride;
+import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Duration;
 import java.time.Instant;
@@ -67,6 +68,9 @@ public final class InstanceFormatter {
                 .map(override -> "operator: " + overrideText(override))
                 .or(() ->
                         record.instance().filter(one -> one.ports().isEmpty()).map(ServiceInstance::unavailableReason))
+                .or(() -> record.instance()
+                        .filter(one -> one.status() == InstanceStatus.MAINTENANCE)
+                        .map(one -> "set by its program or through its agent, and only undone there"))
                 .orElse("");
     }
 
