@@ -27,9 +27,8 @@ final class FrontFlags {
     @Nullable
     Path defaultTokenFile;
 
-    /** Returns how many of the two are on. */
-    int ports() {
-        return (consulAddress.equals("off") ? 0 : 1) + (eurekaAddress.equals("off") ? 0 : 1);
+    boolean isOn() {
+        return !consulAddress.equals("off") || !eurekaAddress.equals("off");
     }
 
     /** Returns an empty text if there is none. */

@@ -121,7 +121,7 @@ final class NodeAgent {
                         discovery,
                         failing,
                         background)));
-        if (options.fronts.ports() > 0) {
+        if (options.fronts.isOn()) {
             openFronts(urls, sites, client, registered);
         }
 
@@ -171,12 +171,7 @@ final class NodeAgent {
                                 + " who reach it may change everything there",
                         flag);
             }
-            return front.listen(
-                    name,
-                    options.fronts.ports(),
-                    address,
-                    connection -> tls.ifPresent(secure -> secure.install(connection)),
-                    api);
+            return front.listen(name, address, connection -> tls.ifPresent(secure -> secure.install(connection)), api);
         });
     }
 
@@ -228,9 +223,8 @@ final class NodeAgent {
             throw new IllegalArgumentException("--copy-up-to must not be negative; with 0, nothing is copied");
         }
         // These list all services.
-        int maxCopiedKeys = options.skyDnsPublished != null || options.fronts.ports() > 0
-                ? Integer.MAX_VALUE
-                : options.maxCopiedKeys;
+        int maxCopiedKeys =
+                options.skyDnsPublished != null || options.fronts.isOn() ? Integer.MAX_VALUE : options.maxCopiedKeys;
         SiteIndexes sites =
                 own(new SiteIndexes(client, Optional.ofNullable(options.site), keys, options.dataDir, maxCopiedKeys));
         sites.addMetrics(metrics);

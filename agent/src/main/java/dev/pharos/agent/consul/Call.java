@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.front.AnswerCache;
 import dev.pharos.agent.front.AnswerWriter;
+import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.JsonFields;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.agent.front.User;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
 record Call(Request request, User user, String argument) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+    private static final Set<String> TRUE = Set.of("", "1", "t", "true");
+    private static final Set<String> FALSE = Set.of("0", "f", "false");
     private static final int JITTER_FRACTION = 16;
     private static final List<String> SELECTING =
             List.of("dc", "filter", "keys", "node-meta", "passing", "pretty", "raw", "recurse", "separator", "tag");
@@ -69,8 +73,9 @@ record Call(Request request, User user, String argument) {
 
     /** A name without a value is true. */
     boolean flag(String name) {
-        require(text(name).matches("(?i)|1|t|true|0|f|false"), "Invalid value for ?" + name);
-        return has(name) && !text(name).matches("(?i)0|f|false");
+        String value = GuardedView.fold(text(name));
+        require(TRUE.contains(value) || FALSE.contains(value), "Invalid value for ?" + name);
+        return has(name) && TRUE.contains(value);
     }
 
     /** The result has the bits of an unsigned number. */

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 /** Routes the requests of Eureka's API. Each caller sees the services that its user may read. */
 public final class EurekaApi implements HttpService.Handler {
     private static final Pattern BASE = Pattern.compile("^/+eureka(/+v2)?/+");
+    private static final Pattern SLASHES = Pattern.compile("/+");
+    private static final Pattern TIME = Pattern.compile("\\d{1,18}");
     private static final int MAX_CLIENTS = 100_000;
 
     private final Front front;
@@ -65,7 +67,7 @@ public final class EurekaApi implements HttpService.Handler {
         if (!base.find()) {
             throw unknownPath();
         }
-        List<String> path = List.of(request.path().substring(base.end()).split("/+"));
+        List<String> path = List.of(SLASHES.split(request.path().substring(base.end())));
         return front.user(request, "")
                 .thenCompose(user -> request.method().equals("GET")
                         ? applications.current(user).thenCompose(state -> read(request, user, path, state))
@@ -153,8 +155,7 @@ public final class EurekaApi implements HttpService.Handler {
             requireOwnAddresses(user, instance);
             return answer(new InstanceWriter(user, keys, service, instance.id()).register(instance), 204);
         }
-        String action = request.method() + " "
-                + String.join("/", path.subList(2, path.size())).replaceFirst("^[^/]+", "ID");
+        String action = request.method() + (path.size() > 2 ? " ID" : "") + (path.size() > 3 ? "/" + path.get(3) : "");
         if (!Set.of("PUT ID", "DELETE ID", "PUT ID/status", "DELETE ID/status", "PUT ID/metadata")
                 .contains(action)) {
             throw new RefusedException(405, "method " + request.method() + " not allowed for this path");
@@ -200,7 +201,7 @@ public final class EurekaApi implements HttpService.Handler {
 
     private static long lastDirty(Request request) {
         String text = request.parameter("lastDirtyTimestamp").orElse("0");
-        require(text.matches("\\d{1,18}"), "lastDirtyTimestamp must be a time in milliseconds");
+        require(TIME.matcher(text).matches(), "lastDirtyTimestamp must be a time in milliseconds");
         return Long.parseLong(text);
     }
 

@@ -1,5 +1,7 @@
 package dev.pharos.agent.eureka;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.agent.front.User;
 import dev.pharos.client.kv.AsyncKv;
@@ -41,6 +43,10 @@ final class InstanceWriter {
     private static final int MAX_ATTEMPTS = 5;
     private static final CompletableFuture<Boolean> UNKNOWN = CompletableFuture.completedFuture(false);
     private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
+
+    /** Spares each heartbeat the decoding of its instance. An entry ends when the view drops its pair. */
+    private static final Cache<KeyValue, Long> LAST_DIRTY =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
     private final User user;
     private final AsyncKv kv;
@@ -162,12 +168,19 @@ final class InstanceWriter {
                         isRenewed -> isRenewed ? DONE : read().thenCompose(pair -> renewIfCurrent(pair, lastDirty)));
     }
 
-    private CompletableFuture<Boolean> renewIfCurrent(Optional<KeyValue> pair, long lastDirty) {
-        return decode(pair)
-                .filter(stored -> stored.instance().lastDirty() >= lastDirty
-                        && stored.instance().status() != EurekaStatus.UNKNOWN)
-                .map(stored -> renew(stored.pair().lease()))
+    private CompletableFuture<Boolean> renewIfCurrent(Optional<KeyValue> found, long lastDirty) {
+        return found.filter(pair -> LAST_DIRTY.get(pair, this::lastDirtyOf) >= lastDirty)
+                .map(pair -> renew(pair.lease()))
                 .orElse(UNKNOWN);
+    }
+
+    /** Returns -1 for an instance that must register again. */
+    private long lastDirtyOf(KeyValue pair) {
+        return decode(Optional.of(pair))
+                .map(Stored::instance)
+                .filter(instance -> instance.status() != EurekaStatus.UNKNOWN)
+                .map(EurekaInstance::lastDirty)
+                .orElse(-1L);
     }
 
     /** Changes an instance that was registered through this API. */

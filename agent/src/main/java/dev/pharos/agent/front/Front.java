@@ -3,6 +3,7 @@ package dev.pharos.agent.front;
 import com.codahale.metrics.Counter;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.program.HttpConnections;
 import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
@@ -78,6 +79,7 @@ public final class Front implements AutoCloseable {
     private final ExecutorService renderer =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("render", true));
     private final AnswerCache answers = new AnswerCache(renderer);
+    private final HttpConnections connections = new HttpConnections(limits());
     private final Registry registry;
     private final Users users;
     private final ProgramMetrics metrics;
@@ -92,6 +94,16 @@ public final class Front implements AutoCloseable {
         this.registry = registry;
         this.users = new Users(cluster, loop, defaultToken, dataDir.resolve("without-users"));
         this.metrics = metrics;
+    }
+
+    /** Both ports together leave the agent a part of its files and of its heap. */
+    private static HttpService.Limits limits() {
+        long heap = Runtime.getRuntime().maxMemory();
+        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? unix.getMaxFileDescriptorCount() * 4 / 5
+                : MAX_CONNECTIONS;
+        int connections = (int) Math.min(MAX_CONNECTIONS, Math.min(files, heap / HEAP_BYTES_FOR_A_CONNECTION));
+        return new HttpService.Limits(connections, MAX_BODY_BYTES, heap / 5, IDLE_TIMEOUT, true);
     }
 
     public Registry registry() {
@@ -137,11 +149,11 @@ public final class Front implements AutoCloseable {
      * @param token counts if the request has no header {@code Authorization}; may be empty
      */
     public CompletableFuture<User> user(Request request, String token) {
-        String[] header = request.header("Authorization").split(" +", 2);
+        String[] header = request.header("Authorization").split(" ", 2);
         String given = token;
         if (token.isEmpty() && header.length == 2) {
             given = header[0].equalsIgnoreCase("Basic")
-                    ? new String(Base64.getDecoder().decode(header[1]), StandardCharsets.UTF_8)
+                    ? new String(Base64.getDecoder().decode(header[1].strip()), StandardCharsets.UTF_8)
                     : header[1];
         }
         return users.find(given, request.client());
@@ -151,29 +163,18 @@ public final class Front implements AutoCloseable {
      * Serves an API until this is closed.
      *
      * @param name for metrics
-     * @param ports how many the front has
      * @param newApi is called on the event loop. The result may throw a {@link RefusedException}, or fail with it or
      * with a call to the cluster
      */
     public HttpService listen(
-            String name,
-            int ports,
-            InetSocketAddress address,
-            Consumer<Channel> setUp,
-            Supplier<HttpService.Handler> newApi)
+            String name, InetSocketAddress address, Consumer<Channel> setUp, Supplier<HttpService.Handler> newApi)
             throws IOException {
         HttpService.Handler api = CompletableFuture.supplyAsync(newApi, loop).join();
         Function<String, Counter> counters = metrics.counters(name + "_responses_total", "Answers of the API.", "code");
-        long heap = Runtime.getRuntime().maxMemory();
-        // Both ports together leave the agent a part of its files.
-        long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? unix.getMaxFileDescriptorCount() * 4 / 5 / ports
-                : MAX_CONNECTIONS;
-        int connections = (int) Math.min(MAX_CONNECTIONS, Math.min(files, heap / HEAP_BYTES_FOR_A_CONNECTION));
         return new HttpService(
                 address,
                 loop,
-                new HttpService.Limits(connections, MAX_BODY_BYTES, heap / 5, IDLE_TIMEOUT, true),
+                connections,
                 setUp,
                 request -> CompletableFuture.completedFuture(request)
                         .thenApply(Front::refuseWebPages)

@@ -9,10 +9,10 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Keeps the connections of a listener within its limits. Belongs to the listener's event loop. */
+/** Keeps the connections of the listeners on one event loop within their common limits. Belongs to that loop. */
 // The pipeline shows that a channel is closed.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class HttpConnections {
+public final class HttpConnections {
     private final HttpService.Limits limits;
     private final Map<Tenant, Share> shares = new HashMap<>();
     private int count;
@@ -27,8 +27,12 @@ final class HttpConnections {
         long bytes;
     }
 
-    HttpConnections(HttpService.Limits limits) {
+    public HttpConnections(HttpService.Limits limits) {
         this.limits = limits;
+    }
+
+    HttpService.Limits limits() {
+        return limits;
     }
 
     /** Makes room for a new connection. Idle ones go before those that wait for an answer. */

@@ -118,15 +118,19 @@ public final class HttpService implements AutoCloseable {
      * @param setUp gets each new connection first, to add TLS
      */
     public HttpService(InetSocketAddress address, Consumer<Channel> setUp, Handler handler) throws IOException {
-        this(address, newEventLoop(), Limits.PAGES, setUp, handler);
+        this(address, newEventLoop(), new HttpConnections(Limits.PAGES), setUp, handler);
     }
 
     /** @param loop from {@link #newEventLoop}; it ends with this service */
     public HttpService(
-            InetSocketAddress address, EventLoopGroup loop, Limits limits, Consumer<Channel> setUp, Handler handler)
+            InetSocketAddress address,
+            EventLoopGroup loop,
+            HttpConnections connections,
+            Consumer<Channel> setUp,
+            Handler handler)
             throws IOException {
         this.loop = loop;
-        HttpConnections connections = new HttpConnections(limits);
+
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -134,7 +138,8 @@ public final class HttpService implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel connection) {
                         setUp.accept(connection);
-                        HttpExchange.install(connection.pipeline(), limits, connections.admit(connection), handler);
+                        HttpExchange.install(
+                                connection.pipeline(), connections.limits(), connections.admit(connection), handler);
                     }
                 })
                 .bind(address)

@@ -32,7 +32,7 @@ final class HttpServiceTest {
         return new HttpService(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 HttpService.newEventLoop(),
-                limits,
+                new HttpConnections(limits),
                 connection -> {},
                 request -> {
                     if (request.path().equals("/park")) {
