@@ -7,8 +7,13 @@ import com.sun.net.httpserver.HttpServer;
 import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -156,6 +161,29 @@ final class ConsulTest {
                 .returns(List.of("0"), answer -> answer.at("Flags"));
         assertThat(CONSUL.put("kv/app/new?cas=" + (put - 1), "4")).isEqualTo("false");
         assertThat(CONSUL.put("kv/app/new?cas=" + put, "4")).isEqualTo("true");
+    }
+
+    @Test
+    void one_change_answers_a_crowd() throws IOException {
+        String request = "GET /v1/health/service/crowded?index="
+                + CONSUL.get("health/service/crowded").index() + " HTTP/1.1\r\n\r\n";
+        List<Socket> crowd = new ArrayList<>();
+        try {
+            for (int i = 0; i < 2000; i++) {
+                crowd.add(new Socket(InetAddress.getLoopbackAddress(), CONSUL.port()));
+                crowd.get(i).getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                crowd.get(i).setSoTimeout(60_000);
+            }
+            awaitParked(crowd.size());
+            client.kv().put("discovery/crowded/instances/a", TestSite.instance("10.0.0.1"));
+            for (Socket each : crowd) {
+                assertThat(each.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
+            }
+        } finally {
+            for (Socket each : crowd) {
+                each.close();
+            }
+        }
     }
 
     @Test

@@ -19,7 +19,6 @@ import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -198,15 +197,17 @@ final class CatalogQuery {
         nodes.values().forEach(node -> byNode.putIfAbsent(node.name(), List.of()));
         return byNode.entrySet().stream().flatMap(node -> {
             List<Entry> own = node.getValue();
-            Set<Check> shared =
-                    new HashSet<>(own.isEmpty() ? List.of() : own.get(0).shown().checks());
-            shared.removeIf(check -> !check.isOfNode()
-                    || !own.stream().allMatch(entry -> entry.shown().checks().contains(check)));
+            List<Check> shared = own.stream()
+                    .limit(1)
+                    .flatMap(entry -> entry.shown().checks().stream())
+                    .filter(check -> own.stream()
+                            .allMatch(entry -> entry.shown().checks().stream().anyMatch(check::isSameOfNode)))
+                    .toList();
             Stream<Listed> ofNode = Stream.concat(shared.stream(), Stream.of(Check.NODE_ALIVE))
                     .map(check -> new Listed(check, null, state.firstIndex(), state.firstIndex()));
             Stream<Listed> ofServices = own.stream()
                     .flatMap(entry -> entry.shown().checks().stream()
-                            .filter(check -> !shared.contains(check))
+                            .filter(check -> shared.stream().noneMatch(check::isSameOfNode))
                             .map(check -> new Listed(
                                     check.isOfNode()
                                             ? check.forService(

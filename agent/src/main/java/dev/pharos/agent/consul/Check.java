@@ -118,6 +118,11 @@ record Check(String id, String name, String notes, String type, Health health, S
         return json;
     }
 
+    /** The output may differ, because an instance gets a new one only with its next change. */
+    boolean isSameOfNode(Check other) {
+        return isOfNode && other.isOfNode && id.equals(other.id) && health == other.health;
+    }
+
     /** Returns a check of the node as one of a service. */
     Check forService(String serviceId) {
         return new Check(OF_NODE + serviceId + ":" + id, name, notes, type, health, output, false);

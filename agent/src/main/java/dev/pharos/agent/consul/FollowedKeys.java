@@ -47,6 +47,7 @@ final class FollowedKeys {
      */
     static final Bytes FLAGS = Bytes.fromUtf8("\0flags");
 
+    private static final int MAX_FLAGS_DIGITS = 20;
     private static final int MAX_RUNNING_READS = 8;
     private static final long READ_SECONDS = 5;
     private static final long RETRY_SECONDS = 1;
@@ -142,7 +143,8 @@ final class FollowedKeys {
                 revision,
                 pairs,
                 withFlags.stream()
-                        .filter(pair -> pair.key().endsWith(FLAGS))
+                        .filter(pair ->
+                                pair.key().endsWith(FLAGS) && pair.value().length() <= MAX_FLAGS_DIGITS)
                         .collect(Collectors.toMap(KeyValue::key, pair -> pair)));
     }
 

@@ -276,11 +276,15 @@ public final class LocalServices implements AutoCloseable {
                     probes + probes(entry -> true),
                     MAX_PROBES);
         }
-        if (next.service != null) {
+        long growth = length
+                - find(id).filter(old -> old.name().equals(next.name()))
+                        .map(Entry::length)
+                        .orElse(0);
+        if (next.service != null && growth > 0) {
             requireShare(
                     "bytes of registrations",
-                    length + published.bytes(next.name()),
-                    length + published.bytes(),
+                    growth + published.bytes(next.name()),
+                    growth + published.bytes(),
                     MAX_BYTES);
         }
     }

@@ -85,17 +85,14 @@ public final class EurekaApi implements HttpService.Handler {
         Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
         Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
         String name = path.size() > 1 ? path.get(1) : "";
-        boolean isRecent = path.equals(List.of("apps", "delta"))
-                && recentClients.asMap().put(List.of(request.client(), user.name()), true) != null
-                && state.hasAllChanges();
+        Object client = List.of(user.tenant(request), request.client(), user.rights());
+        boolean isDelta = path.equals(List.of("apps", "delta"));
+        boolean isRecent = isDelta && recentClients.getIfPresent(client) != null && state.hasAllChanges();
         AnswerCache.Question question =
                 new AnswerCache.Question(request, user, List.of(path, format, user.rights(), isRecent), 0);
         Supplier<Reply> render;
-        switch (path.equals(List.of("apps", "delta")) ? "delta" : path.get(0) + "/" + (path.size() - 1)) {
-            case "apps/0" -> {
-                recentClients.put(List.of(request.client(), user.name()), true);
-                render = () -> format.applications(all.get(), all.get(), 1);
-            }
+        switch (isDelta ? "delta" : path.get(0) + "/" + (path.size() - 1)) {
+            case "apps/0" -> render = () -> format.applications(all.get(), all.get(), 1);
             case "delta" ->
                 render = () -> format.applications(
                         (isRecent ? state.changed().stream() : state.everything()).filter(isReadable),
@@ -126,7 +123,12 @@ public final class EurekaApi implements HttpService.Handler {
             }
             default -> throw unknownPath();
         }
-        return front.answers().get(question, state.version(), render);
+        return front.answers().get(question, state.version(), render).thenApply(reply -> {
+            if (isDelta || path.size() == 1) {
+                recentClients.put(client, true);
+            }
+            return reply;
+        });
     }
 
     private static Reply instance(Stream<Entry> entries, String id, Format format) {

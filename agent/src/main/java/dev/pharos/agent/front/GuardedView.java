@@ -110,8 +110,15 @@ public final class GuardedView {
             return "the cluster last answered " + catalog.age().toSeconds() + " s ago";
         }
         if (now != seen) {
-            listener.onChange(differences(Objects.requireNonNullElse(seen, Map.of()), now));
+            Map<String, ServiceSnapshot> before = seen;
+            // Set first, because the queries that the listener wakes come back here.
             seen = now;
+            try {
+                listener.onChange(differences(Objects.requireNonNullElse(before, Map.of()), now));
+            } catch (RuntimeException failure) {
+                seen = before;
+                throw failure;
+            }
         }
         return "";
     }

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,7 @@ final class Users implements AutoCloseable {
     /** How long a request waits for a new answer of the cluster if there is an old one. */
     private static final long PATIENCE_MILLIS = 500;
 
+    private static final Duration OVERLOAD_TOLERANCE = Duration.ofSeconds(35);
     private static final int MAX_USERS = 10_000;
 
     /** All is asked again regularly, so that an outage doesn't bring back what was known long ago. */
@@ -65,6 +67,8 @@ final class Users implements AutoCloseable {
     private final Map<String, CompletableFuture<User>> pending = new HashMap<>();
 
     private final LoginQueue logins;
+    private final Cache<String, Object> lastRights =
+            Caffeine.newBuilder().maximumSize(MAX_USERS).build();
     private final List<Runnable> rightsListeners = new ArrayList<>();
 
     private record Login(Client client, Remembered<User> user) {}
@@ -80,7 +84,8 @@ final class Users implements AutoCloseable {
         this.openMarker = openMarker;
         // Without any token, the name in the agent's certificate would count as the user.
         this.guest = new User("", cluster.forUser(new Credentials.Token("anonymous")), Rights.ALL);
-        this.isOpen = new Remembered<>(OPENNESS_LIFETIME, this::askIfOpen, Files.exists(openMarker) ? true : null);
+        this.isOpen = new Remembered<>(
+                OPENNESS_LIFETIME, this::askIfOpen, Files.exists(openMarker) ? true : null, open -> note("", open));
         this.accepted = Caffeine.newBuilder()
                 .maximumSize(MAX_USERS)
                 .expireAfterAccess(Duration.ofHours(1))
@@ -127,6 +132,14 @@ final class Users implements AutoCloseable {
                         ? CompletableFuture.completedFuture(false)
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(this::mark);
+    }
+
+    /** Tells the listeners if what a user may do has changed, also since an earlier login. */
+    private void note(String name, Object rights) {
+        Object before = lastRights.asMap().put(name, rights);
+        if (before != null && !before.equals(rights)) {
+            rightsListeners.forEach(Runnable::run);
+        }
     }
 
     private boolean mark(boolean open) {
@@ -177,7 +190,9 @@ final class Users implements AutoCloseable {
     private CompletableFuture<User> tryFirst(String token) {
         String name = token.substring(0, token.indexOf(':'));
         Client client = cluster.forUser(new Credentials.UserPassword(name, token.substring(name.length() + 1)));
-        Login login = new Login(client, new Remembered<>(RIGHTS_LIFETIME, () -> load(name, client), null));
+        Login login = new Login(
+                client,
+                new Remembered<>(RIGHTS_LIFETIME, () -> load(name, client), null, user -> note(name, user.rights())));
         return login.user().get().whenComplete((user, failure) -> {
             if (failure == null) {
                 accepted.put(token, login);
@@ -232,13 +247,17 @@ final class Users implements AutoCloseable {
     private final class Remembered<T> {
         private final Duration lifetime;
         private final Supplier<CompletableFuture<T>> question;
+        private final Consumer<T> listener;
         private @Nullable T known;
         private long askedAt;
+        private long confirmedAt = System.nanoTime();
         private boolean isAsking;
         private boolean wasAsked;
         private CompletableFuture<T> current = new CompletableFuture<>();
 
-        Remembered(Duration lifetime, Supplier<CompletableFuture<T>> question, @Nullable T known) {
+        Remembered(
+                Duration lifetime, Supplier<CompletableFuture<T>> question, @Nullable T known, Consumer<T> listener) {
+            this.listener = listener;
             this.lifetime = lifetime;
             this.question = question;
             this.known = known;
@@ -271,21 +290,29 @@ final class Users implements AutoCloseable {
                     question.get().whenCompleteAsync((value, failure) -> onAnswer(value, failure, answer), loop);
         }
 
+        /** A caller can make the members refuse logins as too many, and must not keep an old password that way. */
+        private boolean stillHolds(Throwable failure) {
+            return Front.isOutage(failure)
+                    || (!(CompletionCause.of(failure) instanceof RefusedException)
+                            && System.nanoTime() - confirmedAt < OVERLOAD_TOLERANCE.toNanos());
+        }
+
         private void onAnswer(@Nullable T value, @Nullable Throwable failure, CompletableFuture<T> answer) {
             T old = known;
             isAsking = false;
             wasAsked = true;
-            known = failure == null ? value : Front.isOutage(failure) ? old : null;
+            confirmedAt = failure == null ? System.nanoTime() : confirmedAt;
+            known = failure == null ? value : stillHolds(failure) ? old : null;
             if (known == null) {
                 current = CompletableFuture.failedFuture(failure);
                 answer.completeExceptionally(failure);
                 return;
             }
             current = CompletableFuture.completedFuture(known);
-            if (old != null && !old.equals(known)) {
-                rightsListeners.forEach(Runnable::run);
-            }
-            answer.complete(known);
+
+            T now = known;
+            listener.accept(now);
+            answer.complete(now);
         }
     }
 }
