@@ -276,7 +276,7 @@ public final class LocalServices implements AutoCloseable {
                     probes + probes(entry -> true),
                     MAX_PROBES);
         }
-        long growth = length
+        int growth = length
                 - find(id).filter(old -> old.name().equals(next.name()))
                         .map(Entry::length)
                         .orElse(0);
