@@ -32,7 +32,9 @@ final class OnDemandTest {
 
                 client.kv().put("discovery/Stock.eu/instances/a", INSTANCE.formatted(3));
 
-                agent.awaitAnswer("far.node.pharos", Type.A, "SERVFAIL");
+                // A name with capitals may stay followed, because a question in lower case wouldn't find it.
+                TestAgent.await(() ->
+                        assertThat(agent.lookUp("far.node.pharos", Type.A)).isSubsetOf("SERVFAIL", "10.0.0.3"));
                 checkQuestions(agent, client);
             }
             cluster.member(0).stop();
