@@ -152,9 +152,9 @@ final class FrontClientsTest {
         await(() -> assertThat(traefik.get("shop").status()).isEqualTo(404));
         CONSUL.put(
                 "agent/service/register",
-                "{'Name':'shop','Port':%d,'Tags':['traefik.enable=true',"
-                        + "'traefik.http.routers.shop.rule=Path(`/shop`)']}"
-                                .formatted(web.getAddress().getPort()));
+                ("{'Name':'shop','Port':%d,'Tags':['traefik.enable=true',"
+                                + "'traefik.http.routers.shop.rule=Path(`/shop`)']}")
+                        .formatted(web.getAddress().getPort()));
         await(() -> assertThat(traefik.get("shop").status()).isEqualTo(204));
         CONSUL.put("agent/service/maintenance/shop?enable=true", "");
         await(() -> assertThat(traefik.get("shop").status()).isEqualTo(404));

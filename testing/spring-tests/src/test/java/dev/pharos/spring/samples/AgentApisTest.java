@@ -16,9 +16,11 @@ import java.net.http.HttpResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -137,6 +139,7 @@ class AgentApisTest extends ProcessFixture {
                                 + " eureka.client.service-url.defaultZone=http://127.0.0.1:" + real + "/eureka")
                 .awaitOutput("Started Eureka Server");
         await().until(() -> get("http://127.0.0.1:" + real + "/eureka/apps").contains("<applications>"));
+        Set<Integer> statuses = new HashSet<>();
         Deque<String> history = new ArrayDeque<>();
         for (int round = 0; round < Integer.getInteger("pharos.differential.rounds", 1000); round++) {
             String app = any("orders", "stock");
@@ -170,8 +173,10 @@ class AgentApisTest extends ProcessFixture {
                                         .limit(3)
                                         .toList())
                         .isEqualTo(summary(theirs));
+                statuses.add(ours.statusCode());
             }
         }
+        assertThat(statuses).contains(200, 204, 400, 404);
     }
 
     private List<String> randomChange(String app, String id) {
@@ -183,8 +188,8 @@ class AgentApisTest extends ProcessFixture {
                 List.of(
                         "POST",
                         "apps/" + app.toUpperCase(Locale.ROOT),
-                        "{'instance':{'instanceId':'%s','app':'%s','ipAddr':'10.0.0.1','status':'%s',"
-                                + "'vipAddress':'%s','lastDirtyTimestamp':'%s',"
+                        ("{'instance':{'instanceId':'%s','app':'%s','ipAddr':'10.0.0.1','status':'%s',"
+                                                + "'vipAddress':'%s','lastDirtyTimestamp':'%s',")
                                         .formatted(id, any(app, app, app, app, "other"), status, app, dirty)
                                 + "'dataCenterInfo':{'@class':'com.netflix.appinfo."
                                 + "InstanceInfo$DefaultDataCenterInfo','name':'MyOwn'},"
