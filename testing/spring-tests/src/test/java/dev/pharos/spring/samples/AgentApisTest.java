@@ -95,6 +95,7 @@ class AgentApisTest extends ProcessFixture {
                 eureka.client.registry-fetch-interval-seconds=1 eureka.instance.lease-renewal-interval-in-seconds=1
                 eureka.instance.lease-expiration-duration-in-seconds=20 logging.level.com.netflix.discovery=debug
                 logging.level.org.springframework.cloud.endpoint.event=debug
+                spring.cloud.consul.config.watch.wait-time=2
                 """.formatted(name, port, usesConsul, !usesConsul, consul, eureka));
     }
 
@@ -118,7 +119,11 @@ class AgentApisTest extends ProcessFixture {
         onConsul.stop();
         await().until(() -> get(stock + "/instances/orders").equals("[]"));
         assertThat(onConsul.output()).containsOnlyOnce("Refresh keys changed");
-        assertThat(onEureka.output()).contains("Got delta update").doesNotContain("Reconcile", "Re-registering");
+        assertThat(onEureka.output()).contains("Got delta update").doesNotContain("Reconcile");
+        // The first heartbeat may overtake the registration.
+        assertThat(onEureka.output().lines())
+                .filteredOn(line -> line.contains("Re-registering"))
+                .hasSizeLessThan(2);
         onEureka.kill();
         await().until(() ->
                 get("http://127.0.0.1:" + consul + "/v1/health/service/stock").equals("[]"));
