@@ -78,7 +78,7 @@ final class IncidentsTest {
                 .setName(ByteString.copyFromUtf8("locks/a"))
                 .setLease(lease)
                 .build();
-        repeat(500, errorsOfOrders, () -> {
+        var unused = repeat(500, errorsOfOrders, () -> {
             register("passing").close();
             ByteString key = orders.rpc().locks().lock(lock, TIMEOUT).join().getKey();
             orders.rpc()
@@ -142,7 +142,7 @@ final class IncidentsTest {
     void a_client_floods_one_prefix() throws Exception {
         Client reports = site.connect("reports", 2);
         Queue<Throwable> refusals = new ConcurrentLinkedQueue<>();
-        repeat(20, refusals, () -> reports.kv().put("jobs/state", "v".repeat(40_000)));
+        var unused = repeat(20, refusals, () -> reports.kv().put("jobs/state", "v".repeat(40_000)));
 
         JsonObject problem = awaitProblem("PharosStoreFilling", "store-filling");
         assertThat(problem.get("cause").getAsString()).contains("user reports", "prefix jobs/state");

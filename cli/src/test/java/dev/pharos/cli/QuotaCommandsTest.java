@@ -73,7 +73,7 @@ final class QuotaCommandsTest {
         List<CompletableFuture<?>> burst = IntStream.range(0, 50)
                 .<CompletableFuture<?>>mapToObj(i -> client.kv().async().put(Put.of("a/" + i, "v")))
                 .toList();
-        burst.forEach(put -> catchThrowable(put::join));
+        burst.forEach(put -> put.exceptionally(refused -> null).join());
         assertThat(client.kv().get(Get.prefix("a/")).count()).isBetween(1L, 5L);
 
         client.kv().delete(Delete.prefix("a/"));

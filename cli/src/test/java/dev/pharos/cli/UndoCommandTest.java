@@ -49,8 +49,8 @@ final class UndoCommandTest {
     /** Writes pairs such as {@code a=1}, and returns the last revision. */
     private static long put(String prefix, String pairs) {
         return Stream.of(pairs.split(" "))
-                .mapToLong(pair ->
-                        kv.put(prefix + pair.split("=")[0], pair.split("=")[1]).revision())
+                .mapToLong(pair -> kv.put(prefix + pair.split("=", -1)[0], pair.split("=", -1)[1])
+                        .revision())
                 .max()
                 .orElseThrow();
     }

@@ -32,7 +32,7 @@ final class BackupArchiveTest {
                 BackupArchive archive =
                         BackupArchive.open(folder.resolve("backup").toString(), Optional.empty(), Map.of(), work)) {
             long revision = 0;
-            for (String day : days.split(" ")) {
+            for (String day : days.split(" ", -1)) {
                 archive.writeSnapshot(
                         Piece.snapshot(
                                 Piece.newSeries(NOW, 1, "0000000a"),
