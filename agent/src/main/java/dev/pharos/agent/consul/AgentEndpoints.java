@@ -45,7 +45,7 @@ final class AgentEndpoints {
     }
 
     /** @param route the path up to its argument */
-    CompletableFuture<Reply> change(String route, Call call) {
+    CompletableFuture<Reply> change(String route, ConsulRequest call) {
         String id = call.argument();
         CompletableFuture<?> written = switch (route) {
             case "service/register" -> register(call);
@@ -77,7 +77,7 @@ final class AgentEndpoints {
     }
 
     /** @param service null for the node, whose checks count for all services */
-    private void requireWrite(Call call, @Nullable ConsulService service) {
+    private void requireWrite(ConsulRequest call, @Nullable ConsulService service) {
         call.user()
                 .requireWrite(
                         service == null
@@ -88,7 +88,7 @@ final class AgentEndpoints {
                                         ConsulInstance.idInRegistry(local.node(), service.id())))));
     }
 
-    private String writable(Call call, String serviceId) {
+    private String writable(ConsulRequest call, String serviceId) {
         requireWrite(
                 call,
                 local.find(serviceId)
@@ -101,12 +101,12 @@ final class AgentEndpoints {
         return new RefusedException(404, "No service registered with ID \"" + id + "\" on this agent");
     }
 
-    private CompletableFuture<?> register(Call call) {
+    private CompletableFuture<?> register(ConsulRequest call) {
         JsonFields fields = call.body();
         if (Stream.of("Kind", "Connect", "Proxy", "SocketPath").anyMatch(fields::has)) {
             throw ConsulApi.unsupported("connect");
         }
-        Stream.of("Namespace", "Partition").forEach(name -> Call.requireDefault(name, fields.text(name)));
+        Stream.of("Namespace", "Partition").forEach(name -> ConsulRequest.requireDefault(name, fields.text(name)));
         ConsulService service = ConsulService.parse(fields);
         List<JsonFields> given = Stream.concat(Stream.of(fields.object("Check")), fields.objects("Checks").stream())
                 .filter(check -> !check.isEmpty())
@@ -123,7 +123,7 @@ final class AgentEndpoints {
         return local.register(service, checks, !call.flag("replace-existing-checks"));
     }
 
-    private CompletableFuture<?> registerCheck(Call call) {
+    private CompletableFuture<?> registerCheck(ConsulRequest call) {
         JsonFields fields = call.body();
         String name = fields.text("Name");
         require(!name.isEmpty(), "Missing check name");
@@ -131,7 +131,7 @@ final class AgentEndpoints {
         return local.addCheck(writable(call, owner), CheckDefinition.parse(fields, name, name, owner.isEmpty()));
     }
 
-    private CompletableFuture<?> maintain(Call call, String id) {
+    private CompletableFuture<?> maintain(ConsulRequest call, String id) {
         require(!call.text("enable").isEmpty(), "Missing value for enable");
         boolean isEnabled = call.flag("enable");
         Check check = Check.maintenance(writable(call, id), call.text("reason"));
@@ -142,7 +142,7 @@ final class AgentEndpoints {
     }
 
     /** Spring registers again when it gets this status and these words. */
-    private CompletableFuture<?> report(Call call, Health health, String output) {
+    private CompletableFuture<?> report(ConsulRequest call, Health health, String output) {
         String id = call.argument();
         boolean hasTtl = local.ownerOf(id)
                 .flatMap(owner -> local.find(writable(call, owner)))
@@ -155,7 +155,7 @@ final class AgentEndpoints {
         return local.report(id, health, output);
     }
 
-    Reply read(String route, Call call) {
+    Reply read(String route, ConsulRequest call) {
         ConsulInstance.Node node = local.node();
         return switch (route) {
             case "self" ->
@@ -213,7 +213,7 @@ final class AgentEndpoints {
                 .build();
     }
 
-    private Stream<Entry> readable(Call call) {
+    private Stream<Entry> readable(ConsulRequest call) {
         return local.entries().stream()
                 .filter(entry -> entry.service() == null
                         || call.user()
@@ -221,7 +221,7 @@ final class AgentEndpoints {
                                 .mayRead(keys.servicePrefix(entry.service().name())));
     }
 
-    private Stream<Entry> services(Call call) {
+    private Stream<Entry> services(ConsulRequest call) {
         return readable(call).filter(entry -> entry.service() != null);
     }
 
@@ -235,12 +235,12 @@ final class AgentEndpoints {
                 .toList();
     }
 
-    private static Reply byId(Call call, String idField, JsonObject sample, Stream<JsonObject> items) {
+    private static Reply byId(ConsulRequest call, String idField, JsonObject sample, Stream<JsonObject> items) {
         return call.replyBy(idField, items.filter(call.filter(sample)));
     }
 
     /** The status is the health, for load balancers that ask. */
-    private Reply health(Call call, boolean isById) {
+    private Reply health(ConsulRequest call, boolean isById) {
         List<Entry> found = services(call)
                 .filter(entry ->
                         (isById ? serviceOf(entry).id() : serviceOf(entry).name()).equals(call.argument()))

@@ -38,7 +38,7 @@ final class CatalogQuery {
 
     private static final Entry SAMPLE = sample();
 
-    /** For {@link Filter}. */
+    /** For {@link FilterParser}. */
     static final JsonObject SERVICE = opened(service(SAMPLE));
 
     static final JsonObject CHECK = opened(checks(SAMPLE).get(0));
@@ -81,7 +81,7 @@ final class CatalogQuery {
     }
 
     private final Kind kind;
-    private final Call call;
+    private final ConsulRequest call;
     private final DiscoveryKeys keys;
     private final Node ownNode;
     private final boolean isOnlyPassing;
@@ -92,7 +92,7 @@ final class CatalogQuery {
      *
      * @param keys of the site that is asked for, in this cluster
      */
-    CatalogQuery(Kind kind, Call call, DiscoveryKeys keys, Node ownNode) {
+    CatalogQuery(Kind kind, ConsulRequest call, DiscoveryKeys keys, Node ownNode) {
         RefusedException.require(
                 !kind.route.endsWith("/") || !call.argument().isEmpty(),
                 kind.isOfOneService()

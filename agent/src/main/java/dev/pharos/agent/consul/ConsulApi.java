@@ -52,7 +52,7 @@ public final class ConsulApi implements HttpService.Handler {
     private static final long STATUS_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** @param path one that ends with a slash takes an argument */
-    private record Route(String path, List<String> methods, Function<Call, CompletableFuture<Reply>> action) {
+    private record Route(String path, List<String> methods, Function<ConsulRequest, CompletableFuture<Reply>> action) {
         boolean matches(String other) {
             return path.endsWith("/") ? other.startsWith(path) : other.equals(path);
         }
@@ -100,12 +100,12 @@ public final class ConsulApi implements HttpService.Handler {
                 call -> onAgent(call, () -> CompletableFuture.completedFuture(agent.read(path, call)))));
     }
 
-    private void route(String methods, String path, Function<Call, CompletableFuture<Reply>> action) {
+    private void route(String methods, String path, Function<ConsulRequest, CompletableFuture<Reply>> action) {
         routes.add(new Route("/v1/" + path, List.of(methods.split(" ")), action));
     }
 
     /** Without a client, there is no reason to do it, so the queue is no longer than the number of connections. */
-    private CompletableFuture<Reply> onAgent(Call call, Supplier<CompletableFuture<Reply>> task) {
+    private CompletableFuture<Reply> onAgent(ConsulRequest call, Supplier<CompletableFuture<Reply>> task) {
         return CompletableFuture.completedFuture(call.request())
                 .thenComposeAsync(
                         request ->
@@ -166,11 +166,11 @@ public final class ConsulApi implements HttpService.Handler {
                 routes.stream().filter(each -> each.matches(path)).findFirst().orElseThrow(() -> unknownPath(path));
         requireMethod(request, route.methods());
         Stream.of("ns", "partition", "peer")
-                .forEach(name ->
-                        Call.requireDefault(name, request.parameter(name).orElse("")));
+                .forEach(name -> ConsulRequest.requireDefault(
+                        name, request.parameter(name).orElse("")));
         return user(request)
                 .thenCompose(user -> route.action()
-                        .apply(new Call(
+                        .apply(new ConsulRequest(
                                 request, user, path.substring(route.path().length()))));
     }
 
@@ -205,7 +205,7 @@ public final class ConsulApi implements HttpService.Handler {
                 : new CompletionException(CompletionCause.of(failure));
     }
 
-    private String siteOf(Call call) {
+    private String siteOf(ConsulRequest call) {
         return call.text("dc").isEmpty() ? front.registry().site() : GuardedView.fold(call.text("dc"));
     }
 
@@ -223,7 +223,7 @@ public final class ConsulApi implements HttpService.Handler {
         return catalogs.computeIfAbsent(site, first -> new IndexedCatalog(site, front, parked));
     }
 
-    private CompletableFuture<Reply> query(CatalogQuery.Kind kind, Call call, Call.Wait wait) {
+    private CompletableFuture<Reply> query(CatalogQuery.Kind kind, ConsulRequest call, ConsulRequest.Wait wait) {
         String site = siteOf(call);
         IndexedCatalog catalog = catalog(site);
         GuardedView view = catalog.view();
@@ -241,10 +241,10 @@ public final class ConsulApi implements HttpService.Handler {
                         // The user's rights may change while it waits.
                         return parked.park(topic, wait, call.request())
                                 .thenCompose(woken -> user(call.request()))
-                                .thenCompose(user ->
-                                        query(kind, new Call(call.request(), user, call.argument()), wait.ended()));
+                                .thenCompose(user -> query(
+                                        kind, new ConsulRequest(call.request(), user, call.argument()), wait.ended()));
                     }
-                    Map<String, String> headers = Call.headers(index, view.absence());
+                    Map<String, String> headers = ConsulRequest.headers(index, view.absence());
                     return front.answers()
                             .get(call.question(site, 0), index, () -> query.answer(state))
                             .thenApply(reply -> reply.with(headers));

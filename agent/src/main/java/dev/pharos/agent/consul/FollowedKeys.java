@@ -49,7 +49,7 @@ final class FollowedKeys {
 
     private static final int MAX_FLAGS_DIGITS = 20;
     private static final int MAX_RUNNING_READS = 8;
-    private static final long READ_SECONDS = 5;
+    private static final long READ_SECONDS = 10;
     private static final long RETRY_SECONDS = 1;
     private static final long LINGER_SECONDS = 2;
     private static final int OBJECT_BYTES = 200;
@@ -192,7 +192,7 @@ final class FollowedKeys {
         }
 
         /** Answers a query, which may block. */
-        CompletableFuture<Listing> query(Call call, Call.Wait wait) {
+        CompletableFuture<Listing> query(ConsulRequest call, ConsulRequest.Wait wait) {
             boolean isKnown = listing != null
                     && listing.index() == wait.index()
                     && call.user().rights().mayRead(selection.keys());
@@ -217,7 +217,7 @@ final class FollowedKeys {
             return Objects.requireNonNull(listing);
         }
 
-        private CompletableFuture<Listing> readOrKeep(Call call, boolean acceptsOld) {
+        private CompletableFuture<Listing> readOrKeep(ConsulRequest call, boolean acceptsOld) {
             boolean mayKeep =
                     acceptsOld && listing != null && call.user().rights().mayRead(selection.keys());
             if (mayKeep && !view.absence().isZero()) {
@@ -271,7 +271,7 @@ final class FollowedKeys {
                 read = added;
                 nextRead = added;
                 Future<?> timeout = loop.schedule(
-                        () -> added.completeExceptionally(new TimeoutException()), 2 * READ_SECONDS, TimeUnit.SECONDS);
+                        () -> added.completeExceptionally(new TimeoutException()), READ_SECONDS, TimeUnit.SECONDS);
                 added.whenComplete((done, failure) -> timeout.cancel(false));
                 if (!isReading) {
                     enqueue();

@@ -43,7 +43,7 @@ final class KeyEndpoints {
         this.followed = new FollowedKeys(front.loop(), parked, view);
     }
 
-    CompletableFuture<Reply> handle(Call call, String site) {
+    CompletableFuture<Reply> handle(ConsulRequest call, String site) {
         if (call.has("acquire") || call.has("release")) {
             throw ConsulApi.unsupported("session");
         }
@@ -63,7 +63,7 @@ final class KeyEndpoints {
         };
     }
 
-    private String copyPrefix(Call call, String site) {
+    private String copyPrefix(ConsulRequest call, String site) {
         List<SiteLink> links = front.registry().links().get().stream()
                 .filter(link -> link.site().equals(site))
                 .toList();
@@ -81,8 +81,8 @@ final class KeyEndpoints {
     }
 
     /** @param hidden the length of the prefix that the caller doesn't see */
-    private CompletableFuture<Reply> get(Call call, KeyRange keys, int hidden) {
-        Call.Wait wait = call.parseWait();
+    private CompletableFuture<Reply> get(ConsulRequest call, KeyRange keys, int hidden) {
+        ConsulRequest.Wait wait = call.parseWait();
         FollowedKeys.Follower follower = followed.follow(call.user(), keys, !call.has("keys"));
         return follower.query(call, wait)
                 .thenCompose(listing -> front.answers()
@@ -90,10 +90,10 @@ final class KeyEndpoints {
                                 call.question(follower.identity, listing.bytes()),
                                 listing.index(),
                                 () -> render(call, listing, hidden))
-                        .thenApply(reply -> reply.with(Call.headers(listing.index(), view.absence()))));
+                        .thenApply(reply -> reply.with(ConsulRequest.headers(listing.index(), view.absence()))));
     }
 
-    private static Reply render(Call call, Listing listing, int hidden) {
+    private static Reply render(ConsulRequest call, Listing listing, int hidden) {
         List<KeyValue> pairs = listing.pairs().stream()
                 .filter(pair -> !pair.key().endsWith(FollowedKeys.FLAGS))
                 .toList();
@@ -125,7 +125,7 @@ final class KeyEndpoints {
                         .build()));
     }
 
-    private static String cut(String key, Call call) {
+    private static String cut(String key, ConsulRequest call) {
         String separator = call.text("separator");
         int at = separator.isEmpty()
                 ? -1
@@ -134,7 +134,7 @@ final class KeyEndpoints {
     }
 
     /** A put that changes nothing isn't written, so that it wakes nobody. */
-    private static CompletableFuture<Boolean> put(Call call, KeyRange keys) {
+    private static CompletableFuture<Boolean> put(ConsulRequest call, KeyRange keys) {
         long flags = call.unsigned("flags");
         long expected = call.unsigned("cas");
         Bytes key = keys.key();
@@ -158,7 +158,7 @@ final class KeyEndpoints {
                 : call.user().client().kv().async().commit(write).thenApply(TxnResult::succeeded));
     }
 
-    private CompletableFuture<Boolean> delete(Call call, KeyRange keys) {
+    private CompletableFuture<Boolean> delete(ConsulRequest call, KeyRange keys) {
         require(!call.has("cas") || keys.isSingle(), "Conflicting flags: cas and recurse");
         // In Consul, this deletes no services.
         require(

@@ -27,7 +27,7 @@ final class ParkedQueries {
     }
 
     /** Completes when the topic's index is higher than the client's, or the time is over. Fails if the client goes. */
-    CompletableFuture<Void> park(Object topic, Call.Wait wait, Request request) {
+    CompletableFuture<Void> park(Object topic, ConsulRequest.Wait wait, Request request) {
         CompletableFuture<Void> woken = new CompletableFuture<>();
         Query query = new Query(wait.index(), woken);
         byTopic.computeIfAbsent(topic, first -> new LinkedHashSet<>()).add(query);

@@ -81,7 +81,7 @@ public final class EurekaApi implements HttpService.Handler {
     }
 
     private CompletableFuture<Reply> read(Request request, User user, List<String> path, State state) {
-        Format format = request.header("Accept").contains("json") ? Format.JSON : Format.XML;
+        EurekaFormat format = request.header("Accept").contains("json") ? EurekaFormat.JSON : EurekaFormat.XML;
         Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
         Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
         String name = path.size() > 1 ? path.get(1) : "";
@@ -131,7 +131,7 @@ public final class EurekaApi implements HttpService.Handler {
         });
     }
 
-    private static Reply instance(Stream<Entry> entries, String id, Format format) {
+    private static Reply instance(Stream<Entry> entries, String id, EurekaFormat format) {
         return entries.filter(entry -> entry.source.id().equals(id))
                 .findFirst()
                 .map(format::instance)

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * An instance as Eureka describes it, and its translation to and from the registry. Clients reject a whole list for one
  * bad field, so it has only the fields that they know, each with a valid value.
  *
- * @param json in Eureka's form; nobody changes it
+ * @param json the instance in Eureka's form. It must not be modified
  */
 record EurekaInstance(JsonObject json) {
     private static final List<String> OPTIONAL_TEXTS = List.of(
@@ -320,14 +320,17 @@ record EurekaInstance(JsonObject json) {
             metadata.put("weight", Integer.toString(instance.weight() / unit));
         }
         // Heartbeats aren't written, so nobody knows the time of the last one.
-        long since =
-                Math.max(0, TimeUnit.SECONDS.toMillis(instance.registeredAt().getEpochSecond()));
+        long since = registeredMillis(instance);
         JsonBuilder lease = JsonBuilder.copyOf(shown.json.getAsJsonObject("leaseInfo"))
                 .with("registrationTimestamp", since)
                 .with("lastRenewalTimestamp", since)
                 .with("evictionTimestamp", 0)
                 .with("serviceUpTimestamp", since);
         return shown.with("leaseInfo", lease).with("metadata", metadata);
+    }
+
+    private static long registeredMillis(ServiceInstance instance) {
+        return Math.max(0, TimeUnit.SECONDS.toMillis(instance.registeredAt().getEpochSecond()));
     }
 
     private static EurekaInstance describe(ServiceInstance instance) {
@@ -341,8 +344,7 @@ record EurekaInstance(JsonObject json) {
                 String.join(",", attributes.tags())));
         metadata.values().removeIf(String::isEmpty);
         metadata.putAll(attributes.metadata());
-        long since =
-                Math.max(0, TimeUnit.SECONDS.toMillis(instance.registeredAt().getEpochSecond()));
+        long since = registeredMillis(instance);
         return parse(new JsonFields(object("hostName", "host")
                         .with("ipAddr", "host")
                         .with("app", "app")

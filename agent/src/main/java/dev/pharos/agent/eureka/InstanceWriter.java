@@ -7,6 +7,7 @@ import dev.pharos.agent.front.User;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.lease.AsyncLeases;
@@ -96,9 +97,15 @@ final class InstanceWriter {
     }
 
     private CompletableFuture<Optional<Boolean>> write(Optional<KeyValue> before, ServiceInstance next, long lease) {
-        Compare unchanged = before.map(Compare::unchanged).orElseGet(() -> Compare.absent(key));
-        return kv.commit(Txn.when(unchanged)
-                        .then(Put.of(key, DiscoveryJsonCodec.encode(next)).withLease(lease)))
+        return commitIfUnchanged(
+                key, before, Put.of(key, DiscoveryJsonCodec.encode(next)).withLease(lease));
+    }
+
+    /** The result is empty if the key has changed since it was read. */
+    private CompletableFuture<Optional<Boolean>> commitIfUnchanged(
+            Bytes which, Optional<KeyValue> before, Operation change) {
+        Compare unchanged = before.map(Compare::unchanged).orElseGet(() -> Compare.absent(which));
+        return kv.commit(Txn.when(unchanged).then(change))
                 .thenApply(result -> Optional.of(true).filter(done -> result.succeeded()));
     }
 
@@ -203,15 +210,13 @@ final class InstanceWriter {
                 () -> kv.get(overrideKey).thenCompose(before -> {
                     Optional<Integer> weight = before.flatMap(pair ->
                             DiscoveryJsonCodec.decodeOverride(pair.value()).weight());
-                    Txn txn = Txn.when(before.map(Compare::unchanged).orElseGet(() -> Compare.absent(overrideKey)));
-                    return kv.commit(txn.then(
-                                    status.isEmpty() && weight.isEmpty()
-                                            ? Delete.key(overrideKey)
-                                            : Put.of(
-                                                    overrideKey,
-                                                    DiscoveryJsonCodec.encode(new InstanceOverride(
-                                                            status, weight, "set through Eureka's API")))))
-                            .thenApply(result -> Optional.of(true).filter(done -> result.succeeded()));
+                    Operation change = status.isEmpty() && weight.isEmpty()
+                            ? Delete.key(overrideKey)
+                            : Put.of(
+                                    overrideKey,
+                                    DiscoveryJsonCodec.encode(
+                                            new InstanceOverride(status, weight, "set through Eureka's API")));
+                    return commitIfUnchanged(overrideKey, before, change);
                 }));
     }
 

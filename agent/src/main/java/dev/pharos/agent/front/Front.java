@@ -146,7 +146,7 @@ public final class Front implements AutoCloseable {
     /**
      * Finds the user behind a request. Completes on the event loop.
      *
-     * @param token counts if the request has no header {@code Authorization}; may be empty
+     * @param token if it is empty, the header {@code Authorization} counts
      */
     public CompletableFuture<User> user(Request request, String token) {
         String[] header = request.header("Authorization").split(" ", 2);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class DiscoveryJsonCodec {
     /** Every consumer keeps the decoded values, which can take ten times as much memory. */
-    public static final int MAX_BYTES = 64 * 1024;
+    private static final int MAX_BYTES = 64 * 1024;
 
     private DiscoveryJsonCodec() {}
 

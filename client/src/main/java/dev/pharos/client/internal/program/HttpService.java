@@ -69,7 +69,7 @@ public final class HttpService implements AutoCloseable {
         }
     }
 
-    /** A reply, which may be sent any number of times. Nobody changes its body, or the position in it. */
+    /** A reply. Many connections may share it, so its body and the position in it must not be modified. */
     public record Reply(int status, Map<String, String> headers, ByteBuffer body) {
         public static Reply empty(int status) {
             return new Reply(status, Map.of(), ByteBuffer.allocate(0));

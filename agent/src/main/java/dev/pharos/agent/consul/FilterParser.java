@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Parses the parameter {@code filter}. All of Consul's expressions work but {@code matches}, whose patterns could keep
  * the agent busy for ever. A selector that leads through a list matches if it does so for one of its items.
  */
-final class Filter {
+final class FilterParser {
     private static final Pattern TOKEN =
             Pattern.compile("\\s*+(==|!=|[()\\[\\]]|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`|[\\w./-]++)\\s*+");
     private static final int MAX_TOKENS = 200;
@@ -31,13 +31,13 @@ final class Filter {
     /** What an operator does with the selected value, which is null if a map lacks the key. */
     private interface Comparison extends Predicate<@Nullable JsonElement> {}
 
-    private Filter(JsonObject sample) {
+    private FilterParser(JsonObject sample) {
         this.sample = sample;
     }
 
     /** @param sample has all fields, an item in each list, and a field {@code *} in each map that takes any key */
     static Predicate<JsonObject> parse(String text, JsonObject sample) {
-        Filter parser = new Filter(sample);
+        FilterParser parser = new FilterParser(sample);
         Matcher token = TOKEN.matcher(text);
         for (int at = 0; at < text.length(); at = token.end()) {
             require(token.region(at, text.length()).lookingAt(), "it can't be read from character " + (at + 1));
@@ -88,7 +88,7 @@ final class Filter {
         } else if (take("is")) {
             boolean isNegated = take("not");
             require(take("empty"), "\"is\" must be followed by \"empty\" or \"not empty\"");
-            return compare(left, Filter::isEmpty, isNegated, true);
+            return compare(left, FilterParser::isEmpty, isNegated, true);
         }
         boolean isNegated = take("not");
         if (take("in")) {
@@ -129,7 +129,7 @@ final class Filter {
     private Predicate<JsonObject> compare(
             List<String> selector, Comparison comparison, boolean isNegated, boolean takesCollections) {
         List<String> path = new ArrayList<>(List.of(selector.get(0).split("\\.", -1)));
-        selector.stream().skip(1).map(Filter::unquote).forEach(path::add);
+        selector.stream().skip(1).map(FilterParser::unquote).forEach(path::add);
         JsonElement kind = sample;
         for (String name : path) {
             JsonElement parent = kind.isJsonArray() ? kind.getAsJsonArray().get(0) : kind;

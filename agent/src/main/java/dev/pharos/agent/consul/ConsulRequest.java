@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * @param argument the rest of the path, such as a name or a key
  */
-record Call(Request request, User user, String argument) {
+record ConsulRequest(Request request, User user, String argument) {
     private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
     private static final Set<String> TRUE = Set.of("", "1", "t", "true");
@@ -112,25 +112,28 @@ record Call(Request request, User user, String argument) {
     /** @param sample has all fields of the items that are to be filtered */
     Predicate<JsonObject> filter(JsonObject sample) {
         require(request.parameters("filter").size() < 2, "Invalid filter: give one, and join its parts with \"and\"");
-        return text("filter").isBlank() ? item -> true : Filter.parse(text("filter"), sample);
+        return text("filter").isBlank() ? item -> true : FilterParser.parse(text("filter"), sample);
     }
 
     /** Thread-safe. */
     Reply reply(JsonElement json) {
         AnswerWriter text = new AnswerWriter();
-        (has("pretty") ? PRETTY : PLAIN).toJson(json, text);
+        gson().toJson(json, text);
         return text.toReply("application/json");
     }
 
     /** Writes a list without having all of it as objects. Thread-safe. */
     Reply reply(Stream<? extends JsonElement> items) {
-        return reply("[", items.map(item -> (has("pretty") ? PRETTY : PLAIN).toJson(item)), "]");
+        return reply("[", items.map(item -> gson().toJson(item)), "]");
     }
 
     /** Writes an object that has each item under one of its own fields. Thread-safe. */
     Reply replyBy(String field, Stream<JsonObject> items) {
-        return reply(
-                "{", items.map(item -> item.get(field) + ":" + (has("pretty") ? PRETTY : PLAIN).toJson(item)), "}");
+        return reply("{", items.map(item -> item.get(field) + ":" + gson().toJson(item)), "}");
+    }
+
+    private Gson gson() {
+        return has("pretty") ? PRETTY : PLAIN;
     }
 
     private static Reply reply(String start, Stream<String> items, String end) {

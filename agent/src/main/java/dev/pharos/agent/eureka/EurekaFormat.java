@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Renders Eureka's answers from the texts of their instances. Thread-safe. */
-enum Format {
+enum EurekaFormat {
     JSON,
     XML;
 
