@@ -61,7 +61,7 @@ final class DoctorCommandTest {
                     .startsWith("CRITICAL  No instance of a';rm?[2J takes calls\n")
                     .contains("$ pharos services list 'a'\\'';rm?[2J'\n", "runs with --unsafe-no-fsync");
             assertThat(unzip(bundle))
-                    .contains("pharos_build_info", "raft-loop", "sessions/", "--unsafe-no-fsync")
+                    .contains("pharos_build_info", "raft-worker", "sessions/", "--unsafe-no-fsync")
                     .doesNotContain("secret-");
             assertThat(site.run("doctor --bundle=" + bundle).err()).contains("exists already");
         }

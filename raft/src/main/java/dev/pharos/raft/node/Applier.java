@@ -27,7 +27,8 @@ final class Applier<R> extends MailboxActor<Runnable> {
         void restored(long index);
     }
 
-    private static final int MAX_AT_ONCE = 64;
+    /** The raft loop learns of a batch when the turn ends. */
+    private static final int MAX_AT_ONCE = 1;
 
     /** The interval at which a long batch reports that it makes progress, so that it isn't considered stalled. */
     private static final long SIGN_OF_LIFE_NANOS = 20_000_000;

@@ -11,21 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
  * Writes to the log what the raft loop hands out. It persists everything that waits with one write and one sync, then
  * sends the messages that had to wait for it, and then confirms the writes. Any disk failure stops the member.
- *
- * <p>If the disk is fast and nothing waits, the raft loop does the write itself, since handing it to another thread and
- * back would take as long. The lock keeps the two threads apart. The order is preserved because the loop only writes
- * when no other write is in progress.
  */
 final class LogWriter extends MailboxActor<LogWriter.Job> {
     private static final int MAX_AT_ONCE = 1024;
-    private static final int SMOOTHING = 8;
 
     private final WriteAheadLog log;
     private final SharedSnapshotStore snapshots;
@@ -33,20 +26,11 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
     private final Sink sink;
     private final RaftObserver observer;
     private final LongSupplier nanoClock;
-    private final long inlineBelowNanos;
-    private final ReentrantLock writing = new ReentrantLock();
     private final Stopwatch stopwatch;
-
-    /** Jobs that are in the mailbox or being processed by the log thread. */
-    private final AtomicInteger handedOut = new AtomicInteger();
-
-    /** The moving average of the time that a write takes; 0 before the first one. */
-    private volatile long usualNanos;
 
     /** The first entry that other members will need. */
     private volatile long neededFrom = Long.MAX_VALUE;
 
-    /** Guarded by the lock. */
     private long newestMarker;
 
     /** Receives the confirmations of the writes, in order, and the index of the first entry in the log. */
@@ -59,10 +43,9 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
     /** The destinations of the writes. */
     record Disks(WriteAheadLog log, SharedSnapshotStore snapshots) {}
 
-    LogWriter(Disks disks, Transport transport, Sink sink, Instrumentation instrumentation, Duration inlineBelow) {
+    LogWriter(Disks disks, Transport transport, Sink sink, Instrumentation instrumentation) {
         super("the log writer", new Mailbox<>(Integer.MAX_VALUE), MAX_AT_ONCE);
         this.log = disks.log();
-        this.inlineBelowNanos = inlineBelow.toNanos();
         this.snapshots = disks.snapshots();
         this.transport = transport;
         this.sink = sink;
@@ -78,13 +61,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
     /** Called by the raft loop. */
     void persist(Write write) {
-        Persist job = new Persist(write);
-        long usual = usualNanos;
-        if (usual > 0 && usual < inlineBelowNanos && handedOut.get() == 0) {
-            executeBatch(List.of(job));
-        } else {
-            handOut(job);
-        }
+        mailbox().put(new Persist(write));
     }
 
     /** Called by the raft loop with the first entry that other members will need, or empty. */
@@ -92,31 +69,15 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
         neededFrom = index.orElse(Long.MAX_VALUE);
     }
 
-    private void handOut(Job job) {
-        handedOut.incrementAndGet();
-        mailbox().put(job);
-    }
-
     /** Writes a marker for a snapshot whose file is durable, deletes older snapshots, and then runs {@code done}. */
     void mark(SnapshotMarker marker, Runnable done) {
-        handOut(new Mark(marker, done));
+        mailbox().put(new Mark(marker, done));
     }
 
     @Override
     void take(List<Job> batch) {
-        executeBatch(batch);
-        handedOut.addAndGet(-batch.size());
-    }
-
-    private void executeBatch(List<Job> batch) {
-        writing.lock();
-        try {
-            stopwatch.time(() -> write(batch));
-            batch.forEach(Job::finish);
-            log.handOver();
-        } finally {
-            writing.unlock();
-        }
+        stopwatch.time(() -> write(batch));
+        batch.forEach(Job::finish);
     }
 
     private void write(List<Job> batch) {
@@ -128,9 +89,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
         }
         long before = nanoClock.getAsLong();
         log.persist(writes);
-        long nanos = nanoClock.getAsLong() - before;
-        usualNanos = usualNanos == 0 ? Math.max(1, nanos) : usualNanos + (nanos - usualNanos) / SMOOTHING;
-        observer.onLogWrite(entries, nanos);
+        observer.onLogWrite(entries, nanoClock.getAsLong() - before);
     }
 
     /** Deletes snapshots that no start needs any more, and the log before the oldest remaining one. */
@@ -138,7 +97,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
         sink.startsAt(log.release(snapshots.keepNewest(), neededFrom));
     }
 
-    /** A task for the log thread: something to write, and something to do once it is durable. */
+    /** A task for the log writer: something to write, and something to do once it is durable. */
     interface Job {
         Optional<WalWrite> prepare();
 

@@ -29,8 +29,7 @@ final class NodeComponents<R> {
                 new LogWriter.Disks(recovered.log(), files),
                 setup.transport,
                 logSinkInto(mailbox),
-                setup.instrumentation,
-                setup.inlineBelow);
+                setup.instrumentation);
         this.reader = new LogReader(
                 setup.storage.openEntryReader(),
                 setup.raftOptions.flow().maxMessageBytes(),

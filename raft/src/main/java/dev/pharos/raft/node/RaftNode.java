@@ -16,6 +16,7 @@ import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.transport.Inbox;
 import dev.pharos.raft.transport.Transport;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -45,10 +46,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     private final ScheduledExecutorService ticker;
     private final ScheduledFuture<?> ticks;
     private final NodeComponents<R> parts;
-    private final ActorThread loop;
-    private final ActorThread log;
-    private final ActorThread reader;
-    private final ActorThread applier;
+    private final ActorPool actors;
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicBoolean reported = new AtomicBoolean();
     private final AtomicBoolean wakeWaits = new AtomicBoolean();
@@ -60,16 +58,12 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
         this.borrowed = Executors.newSingleThreadExecutor(work -> daemon(work, "raft-snapshots" + suffix));
         this.ticker = Executors.newSingleThreadScheduledExecutor(work -> daemon(work, "raft-ticks" + suffix));
         this.parts = setup.assemble(borrowed, this::fail);
-        this.loop = new ActorThread("raft-loop" + suffix, parts.loop(), this::fail);
-        this.log = new ActorThread("raft-log" + suffix, parts.log(), this::fail);
-        this.reader = new ActorThread("raft-reader" + suffix, parts.reader(), this::fail);
-        this.applier = new ActorThread("raft-apply" + suffix, parts.applier(), this::fail);
+        // In the order in which work flows through them.
+        this.actors =
+                new ActorPool(suffix, List.of(parts.loop(), parts.log(), parts.reader(), parts.applier()), this::fail);
         long nanos = setup.tickInterval.toNanos();
         this.ticks = ticker.scheduleAtFixedRate(this::wake, nanos, nanos, TimeUnit.NANOSECONDS);
-        applier.start();
-        log.start();
-        reader.start();
-        loop.start();
+        actors.start();
     }
 
     public static <R> RaftNodeBuilder<R> builder(
@@ -226,7 +220,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     private void fail(Throwable cause) {
         if (stopped.compareAndSet(false, true)) {
             stopTicking();
-            closeActors();
+            actors.close();
             failWaiting();
             report(cause);
         }
@@ -253,19 +247,12 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
         ticker.shutdown();
     }
 
-    private void closeActors() {
-        parts.loop().close();
-        parts.log().close();
-        parts.reader().close();
-        parts.applier().close();
-    }
-
     private void failWaiting() {
         parts.proposals().failAll(new ProposalOutcomeUnknownException("the member stopped before it knew the outcome"));
     }
 
     /**
-     * Stops the member and closes its storage. The threads stop in the order in which work flows through them, so that
+     * Stops the member and closes its storage. The actors stop in the order in which work flows through them, so that
      * work in progress is completed. After a failure, this only waits for the threads to end. If one of them doesn't
      * end in time, this is reported as a failure, and the files stay locked because the thread may still be writing.
      * Further calls have no effect.
@@ -274,10 +261,7 @@ public final class RaftNode<R> implements Inbox, AutoCloseable {
     public void close() {
         stopped.set(true);
         stopTicking();
-        boolean ended = loop.finish(CLOSING_TIME);
-        ended &= log.finish(CLOSING_TIME);
-        ended &= reader.finish(CLOSING_TIME);
-        ended &= applier.finish(CLOSING_TIME);
+        boolean ended = actors.finish(CLOSING_TIME);
         ended &= finishSnapshots();
         failWaiting();
         if (ended) {

@@ -27,7 +27,6 @@ public final class RaftNodeBuilder<R> {
     Instrumentation instrumentation = new Instrumentation(new RaftObserver() {}, System::nanoTime);
     RandomGenerator random = RandomGenerator.getDefault();
     Duration tickInterval = Duration.ofMillis(100);
-    Duration inlineBelow = Duration.ZERO;
     private LogIdentity identity;
     private List<MembershipChange> founders = List.of();
     private Optional<ForceNewCluster> survival = Optional.empty();
@@ -82,16 +81,6 @@ public final class RaftNodeBuilder<R> {
             throw new IllegalArgumentException("a tick takes time: " + interval);
         }
         this.tickInterval = interval;
-        return this;
-    }
-
-    /**
-     * Lets the raft loop write to the log itself while an average write, including the sync, takes less than this. This
-     * avoids two thread switches but blocks the loop during the write, so the limit must be much shorter than a tick.
-     * By default, the loop never writes.
-     */
-    public RaftNodeBuilder<R> writeInlineBelow(Duration usualWrite) {
-        this.inlineBelow = usualWrite;
         return this;
     }
 

@@ -12,11 +12,11 @@
  *  RaftLoop ---> LogReader ---> [mailbox] (entries for a lagging member)
  * </pre>
  *
- * <p>An actor processes the work in its mailbox and returns. Any thread may run it: in a running member, these are four
- * {@link dev.pharos.raft.node.ActorThread} threads, and in a simulation it is a scheduler.
+ * <p>An actor processes the work in its mailbox and returns. Any thread may run it: in a running member, one of the four threads of an
+ * {@link dev.pharos.raft.node.ActorPool}, and in a simulation it is a scheduler.
  *
- * <p>Threads: {@code raft-loop} owns the core, {@code raft-log} the log, {@code raft-apply} the state machine, and
- * {@code raft-reader} reads earlier entries from disk. Snapshots are saved and loaded on an executor.
+ * <p>Threads: {@code raft-worker-N}. The loop owns the core, the writer the log and the applier the state machine; the
+ * reader reads earlier entries from disk. Snapshots are saved and loaded on an executor.
  */
 @NullMarked
 package dev.pharos.raft.node;

@@ -101,7 +101,6 @@ final class LiveGroup implements AutoCloseable {
                 .options(options)
                 .founding(founding)
                 // Every other member writes in its raft loop if the disk is fast.
-                .writeInlineBelow(member % 2 == 1 ? Duration.ofMillis(2) : Duration.ZERO)
                 .tickInterval(TICK)
                 .observer(observer.of(member))
                 .start();

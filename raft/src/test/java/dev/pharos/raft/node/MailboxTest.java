@@ -1,14 +1,14 @@
 package dev.pharos.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +30,7 @@ class MailboxTest {
         assertThat(mailbox.offer(1)).isTrue();
         assertThat(mailbox.offer(2)).isTrue();
         assertThat(mailbox.offer(3)).isFalse();
-        assertThat(mailbox.put(4)).isTrue();
+        mailbox.put(4);
         assertThat(drain(10)).containsExactly(1, 2, 4);
         assertThat(mailbox.offer(5)).isTrue();
     }
@@ -46,28 +46,14 @@ class MailboxTest {
     }
 
     @Test
-    void closed_mailbox_takes_nothing_and_gives_out_the_rest() throws InterruptedException {
+    void closed_mailbox_takes_nothing_and_gives_out_the_rest() {
         mailbox.offer(1);
         mailbox.close();
         assertThat(mailbox.offer(2)).isFalse();
-        assertThat(mailbox.put(3)).isFalse();
-        assertThat(mailbox.await()).isTrue();
+        mailbox.put(3);
+        assertThat(mailbox.isExhausted()).isFalse();
         assertThat(drain(10)).containsExactly(1);
-        assertThat(mailbox.await()).isFalse();
-    }
-
-    @Test
-    void reader_waits_for_an_item() throws Exception {
-        CompletableFuture<Boolean> reader = awaiting();
-        mailbox.put(1);
-        assertThat(reader.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-    }
-
-    @Test
-    void closing_ends_the_wait_of_the_reader() throws Exception {
-        CompletableFuture<Boolean> reader = awaiting();
-        mailbox.close();
-        assertThat(reader.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isFalse();
+        assertThat(mailbox.isExhausted()).isTrue();
     }
 
     @Test
@@ -81,45 +67,21 @@ class MailboxTest {
     }
 
     @Test
-    void ring_wakes_the_reader_for_quiet_items() throws Exception {
-        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        Thread reader = new Thread(() -> await(outcome));
-        reader.start();
-        untilWaiting(reader);
+    void the_bell_rings_for_quiet_items_only_when_asked_to() {
+        AtomicInteger rings = new AtomicInteger();
+        mailbox.setBell(rings::incrementAndGet);
         mailbox.ring();
-        untilWaiting(reader);
         mailbox.offerQuietly(1);
+        assertThat(rings).hasValue(0);
         mailbox.ring();
-        assertThat(outcome.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-    }
-
-    @Test
-    void reader_that_comes_later_does_not_wait_for_the_ring() throws InterruptedException {
-        mailbox.offerQuietly(1);
-        assertThat(mailbox.await()).isTrue();
-    }
-
-    private static void untilWaiting(Thread reader) {
-        while (reader.getState() != Thread.State.WAITING) {
-            Thread.onSpinWait();
-        }
-    }
-
-    @Test
-    void reader_can_be_interrupted() throws Exception {
-        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        Thread reader = new Thread(() -> await(outcome));
-        reader.start();
-        reader.interrupt();
-        reader.join();
-        assertThatThrownBy(outcome::get)
-                .isInstanceOf(ExecutionException.class)
-                .hasCauseInstanceOf(InterruptedException.class);
+        assertThat(rings).hasValue(1);
     }
 
     @Test
     void nothing_is_lost_between_many_writers_and_one_reader() throws Exception {
         Mailbox<Integer> shared = new Mailbox<>(100);
+        Semaphore rings = new Semaphore(0);
+        shared.setBell(rings::release);
         int writers = 4;
         int each = 5_000;
         List<CompletableFuture<Void>> writing = IntStream.range(0, writers)
@@ -132,7 +94,7 @@ class MailboxTest {
                 }))
                 .toList();
         List<Integer> read = new ArrayList<>();
-        while (read.size() < writers * each && shared.await()) {
+        while (read.size() < writers * each && rings.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             shared.drainTo(read, 64);
         }
         assertThat(writing)
@@ -149,19 +111,5 @@ class MailboxTest {
         List<Integer> drained = new ArrayList<>();
         mailbox.drainTo(drained, max);
         return drained;
-    }
-
-    private CompletableFuture<Boolean> awaiting() {
-        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        new Thread(() -> await(outcome)).start();
-        return outcome;
-    }
-
-    private void await(CompletableFuture<Boolean> outcome) {
-        try {
-            outcome.complete(mailbox.await());
-        } catch (InterruptedException interrupted) {
-            outcome.completeExceptionally(interrupted);
-        }
     }
 }

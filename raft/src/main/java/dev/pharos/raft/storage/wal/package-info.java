@@ -11,7 +11,7 @@
  *
  * <p>Nothing in a segment is acknowledged before its name is durable. At most the newest segment ends with zeros.
  *
- * <p>Threads: {@code raft-log} owns the log. Spare segments are filled on an executor and handed over under a lock.
+ * <p>Threads: the log writer owns the log. Spare segments are filled on an executor and handed over under a lock.
  */
 @NullMarked
 package dev.pharos.raft.storage.wal;

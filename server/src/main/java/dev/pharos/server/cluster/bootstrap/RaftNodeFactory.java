@@ -18,7 +18,6 @@ import dev.pharos.server.config.RaftTiming;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.MemoryBudget;
-import java.time.Duration;
 import java.util.List;
 
 /** Configures the Raft node from the server's options. */
@@ -26,7 +25,6 @@ public final class RaftNodeFactory {
     private static final int HEARTBEAT_TICKS = 1;
     private static final int MAX_PENDING_PROPOSALS = 50_000;
     private static final int MAILBOX_CAPACITY = 65_536;
-    private static final Duration INLINE_WRITE_MAX_DURATION = Duration.ofNanos(300_000);
     private static final long ETCD_DEFAULT_SNAPSHOT_COUNT = 10_000;
     private static final long DEFAULT_SNAPSHOT_COUNT = 100_000;
 
@@ -54,8 +52,7 @@ public final class RaftNodeFactory {
                 .founding(bootstrap.founders())
                 .tickInterval(timing.heartbeat())
                 .options(RaftOptions.defaults().with(ticks(timing)).with(memory.raftFlow()))
-                .options(bounds(timing, memory))
-                .writeInlineBelow(INLINE_WRITE_MAX_DURATION);
+                .options(bounds(timing, memory));
         return options.member().forceNewCluster() ? builder.forceNewCluster(promotion(self)) : builder;
     }
 
