@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.apply;
 
+import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.model.RangeResult;
@@ -26,7 +27,10 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
     private static final int PAIRS_PER_PAGE = 10;
 
     static TxnBranches choose(TxnRequest txn, RangeSource before) {
-        boolean succeeded = txn.getCompareList().stream().allMatch(compare -> holds(compare, before));
+        boolean succeeded = true;
+        for (int index = 0; succeeded && index < txn.getCompareCount(); index++) {
+            succeeded = holds(txn.getCompare(index), before);
+        }
         List<TxnBranches> nested = new ArrayList<>();
         for (RequestOp operation : branch(txn, succeeded)) {
             if (operation.hasRequestTxn()) {
@@ -55,14 +59,18 @@ record TxnBranches(boolean succeeded, List<TxnBranches> nested) {
         if (page.kvs().isEmpty()) {
             return CompareEvaluator.holdsForAbsent(compare);
         }
-        while (page.kvs().stream().allMatch(pair -> CompareEvaluator.holds(compare, pair))) {
+        while (true) {
+            for (EncodedKeyValue pair : page.kvs()) {
+                if (!CompareEvaluator.holds(compare, pair)) {
+                    return false;
+                }
+            }
             if (!page.more()) {
                 return true;
             }
             Bytes last = page.kvs().get(page.kvs().size() - 1).key();
             page = readPage(compare, new KeyRange(last.successor(), range.rangeEnd()), state);
         }
-        return false;
     }
 
     /** Reads one page, because a range may be larger than the memory. */

@@ -2,6 +2,7 @@ package dev.pharos.kvstore.mvcc;
 
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
@@ -10,9 +11,11 @@ import dev.pharos.kvstore.mvcc.read.RangeReader;
 import dev.pharos.kvstore.mvcc.read.RangeScan;
 import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.mvcc.read.ReadSnapshot;
+import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable view of the store at one revision. Thread-safe, and doesn't need to be closed. Reads return data of its
@@ -88,6 +91,11 @@ public final class ReadView {
             sum += some;
         }
         return sum;
+    }
+
+    /** Returns the index entry of a key without reading its pair. Recently deleted keys have an entry too. */
+    public @Nullable IndexEntry entry(Bytes key) {
+        return snapshot.index().get(key);
     }
 
     /** Returns a cursor over the index, which also has deleted keys. It reads nothing from disk. */

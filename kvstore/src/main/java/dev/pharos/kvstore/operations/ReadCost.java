@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeQuery.Content;
 import dev.pharos.kvstore.model.RangeQuery.Filter;
@@ -53,16 +54,16 @@ public final class ReadCost {
     /** Returns the maximum number of pairs in the result, counted at the newest revision. */
     public static long maxPairs(RangeQuery query, ReadView view) {
         long limit = query.limit() > 0 && query.filter().isNone() ? query.limit() : Long.MAX_VALUE;
-        return Math.min(limit, count(query.range(), view));
-    }
-
-    private static long count(KeyRange range, ReadView view) {
-        return view.range(RangeQuery.of(range).withContent(Content.COUNT_ONLY)).count();
+        return Math.min(limit, view.count(query.range()));
     }
 
     /** Returns the memory of all pairs in a range at the newest revision. */
     public static long bytes(KeyRange range, ReadView view) {
-        return view.pairBytes(range, 0) + count(range, view) * BYTES_PER_PAIR;
+        if (range.isSingle()) {
+            IndexEntry entry = view.entry(range.key());
+            return entry != null && entry.isLive() ? entry.pairBytes() + BYTES_PER_PAIR : 0;
+        }
+        return view.pairBytes(range, 0) + view.count(range) * BYTES_PER_PAIR;
     }
 
     /** Returns at least the memory of a query's result. */
@@ -73,7 +74,10 @@ public final class ReadCost {
         if (isPast(query, view)) {
             return bytesInThePast(query, view);
         }
-        long count = count(query.range(), view);
+        if (query.range().isSingle() && readsValues(query)) {
+            return bytes(query.range(), view);
+        }
+        long count = view.count(query.range());
         long max = query.limit() > 0 ? Math.min(query.limit(), count) : count;
         boolean isPrefixOfRange = max == count || (query.filter().isNone() && inKeyOrder(query));
         if (isPrefixOfRange && readsValues(query)) {
@@ -205,8 +209,9 @@ public final class ReadCost {
      */
     static long bytes(DeleteRangeRequest request, ReadView view) {
         KeyRange range = KeyRange.from(request.getKey(), request.getRangeEnd());
-        long count = count(range, view);
-        long longKeyBytes = Math.max(0, view.keyBytes(range) - count * DEFAULT_KEY_BYTES);
+        long count = range.isSingle() ? 1 : view.count(range);
+        long keyBytes = range.isSingle() ? range.key().length() : view.keyBytes(range);
+        long longKeyBytes = Math.max(0, keyBytes - count * DEFAULT_KEY_BYTES);
         return count * BYTES_PER_DELETE + 2 * longKeyBytes + (request.getPrevKv() ? bytes(range, view) : 0);
     }
 }

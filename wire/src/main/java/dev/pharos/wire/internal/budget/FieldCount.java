@@ -8,6 +8,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.WireFormat;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
@@ -67,6 +69,22 @@ public final class FieldCount {
 
     private static long objects(Message message) {
         long count = 2 + objects(message.getUnknownFields());
+        // Reflection is slow, and most of all in a new JVM, so the usual requests do without it.
+        if (message instanceof TxnRequest txn) {
+            return count
+                    + objects(txn.getCompareList())
+                    + objects(txn.getSuccessList())
+                    + objects(txn.getFailureList());
+        } else if (message instanceof RequestOp operation) {
+            return count
+                    + switch (operation.getRequestCase()) {
+                        case REQUEST_RANGE -> objects(operation.getRequestRange());
+                        case REQUEST_PUT -> objects(operation.getRequestPut());
+                        case REQUEST_DELETE_RANGE -> objects(operation.getRequestDeleteRange());
+                        case REQUEST_TXN -> objects(operation.getRequestTxn());
+                        case REQUEST_NOT_SET -> 0;
+                    };
+        }
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             boolean isMessage = field.getJavaType() == JavaType.MESSAGE;
             if (field.isRepeated()) {
@@ -76,6 +94,14 @@ public final class FieldCount {
             } else if (isMessage && message.hasField(field)) {
                 count += objects((Message) message.getField(field));
             }
+        }
+        return count;
+    }
+
+    private static long objects(List<? extends Message> messages) {
+        long count = 0;
+        for (Message message : messages) {
+            count += objects(message);
         }
         return count;
     }
