@@ -152,7 +152,7 @@ record ClientApiFactory(
         ClusterUsage usage = new ClusterUsage(
                 member,
                 context.traffic(),
-                observers.hub(),
+                observers.waiting().hub(),
                 context.quotas(),
                 peers,
                 context.pools().readers().of(Tenant.SERVER));

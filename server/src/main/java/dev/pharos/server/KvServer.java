@@ -401,7 +401,7 @@ public final class KvServer implements AutoCloseable {
                 componentOptions.callBudget(new OverdraftReporter(log, metrics.security().shareRefusals)),
                 observers.quotas(),
                 new TrafficMeter(System.nanoTime(), metrics.security().refusals::increment));
-        GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, observers.hub(), context));
+        GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, observers.waiting(), context));
         return new ClientApiFactory(member, services, context, metrics, auditLog);
     }
 
@@ -445,7 +445,7 @@ public final class KvServer implements AutoCloseable {
         observers.registry().start(member);
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
-        GrpcServerConfig grpc = apis.createGrpc(observers.hub(), console, accounts, log);
+        GrpcServerConfig grpc = apis.createGrpc(observers.waiting().hub(), console, accounts, log);
         InProcessGrpcServer inProcessServer = clientResources.register(InProcessGrpcServer.open(grpc));
         Monitoring monitoring =
                 new Monitoring(health, new HealthMetricsRecorder(metrics.health()), metrics::write, pools.readers());

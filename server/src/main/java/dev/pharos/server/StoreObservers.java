@@ -9,15 +9,17 @@ import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.server.api.console.cluster.DeletionLog;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.observation.metrics.ServerMetrics;
+import dev.pharos.server.process.WaitingCalls;
 import dev.pharos.server.process.telemetry.RegistryMetricsRecorder;
 
 /** What follows the changes of the store. It must exist before the first entry is applied. */
-record StoreObservers(WatchHub hub, TenantQuotas quotas, DeletionLog deletions, RegistryMetricsRecorder registry)
+record StoreObservers(
+        WaitingCalls waiting, TenantQuotas quotas, DeletionLog deletions, RegistryMetricsRecorder registry)
         implements ChangeBatchListener {
     static StoreObservers of(ActiveStore store, WatchHub hub, ServerMetrics metrics, ServerOptions options) {
         DeletionLog deletions = new DeletionLog();
         return new StoreObservers(
-                hub,
+                new WaitingCalls(hub),
                 new TenantQuotas(store::replicatedState, System::nanoTime),
                 deletions,
                 new RegistryMetricsRecorder(
@@ -31,14 +33,14 @@ record StoreObservers(WatchHub hub, TenantQuotas quotas, DeletionLog deletions, 
 
     @Override
     public void published(ChangeBatch batch) {
-        hub.published(batch);
+        waiting.published(batch);
         quotas.published(batch);
         registry.published(batch);
     }
 
     @Override
     public void restored(long revision) {
-        hub.restored(revision);
+        waiting.restored(revision);
         quotas.restored(revision);
     }
 }

@@ -19,6 +19,7 @@ import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
+import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.server.api.followers.FollowerService;
@@ -27,6 +28,7 @@ import dev.pharos.server.api.grpc.ClusterService;
 import dev.pharos.server.api.grpc.KvService;
 import dev.pharos.server.api.grpc.LeaseService;
 import dev.pharos.server.api.grpc.MaintenanceService;
+import dev.pharos.server.api.grpc.QueueService;
 import dev.pharos.server.api.grpc.RangeCallHandler;
 import dev.pharos.server.api.grpc.SnapshotStreamer;
 import dev.pharos.server.api.grpc.WatchConfirmations;
@@ -72,10 +74,11 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     private final QuotaEnforcer quota;
     private final WatchHub hub;
+    private final TurnWaits turns;
     private final ActiveStore store;
     private final List<ServerServiceDefinition> definitions;
 
-    public GrpcServiceSet(MemberContext member, ActiveStore store, WatchHub hub, ServiceContext context) {
+    public GrpcServiceSet(MemberContext member, ActiveStore store, WaitingCalls waiting, ServiceContext context) {
         ComponentOptions componentOptions = context.componentOptions();
         WorkerPools pools = context.pools();
         ServerOptions options = componentOptions.options();
@@ -106,7 +109,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
         this.leaseOperations = leases;
         this.leases = new LeaseService(leases);
-        this.hub = hub;
+        this.hub = waiting.hub();
+        this.turns = waiting.turns();
         this.store = store;
         this.cluster = new ClusterOperations(
                 member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
@@ -120,7 +124,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 hub);
         this.followers = startFollowers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
-                kv, leases, hub, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
+                kv, leases, hub, turns, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
                 startWatches(member, hub, context).definition(),
@@ -131,6 +135,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
                 new TurnService(localClient).bindService(),
+                new QueueService(kv, waiting.claims()).bindService(),
                 followers.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
@@ -215,6 +220,7 @@ public final class GrpcServiceSet implements AutoCloseable {
     /** Ends the streams that would not end by themselves. New streams end at once, or do no harm. */
     public void endStreams() {
         hub.endAll(EtcdError.STOPPED);
+        turns.stop();
         leases.stop();
         followers.stop();
     }

@@ -7,7 +7,9 @@ import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
@@ -27,11 +29,13 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,6 +49,7 @@ final class InProcessKvClient implements LocalKvClient {
     private final KvOperations kv;
     private final LeaseOperations leases;
     private final WatchHub hub;
+    private final TurnWaits turns;
     private final Caller caller;
     private final Account memory;
     private final Executor worker;
@@ -54,6 +59,7 @@ final class InProcessKvClient implements LocalKvClient {
             KvOperations kv,
             LeaseOperations leases,
             WatchHub hub,
+            TurnWaits turns,
             Caller credentials,
             Account memory,
             FairExecutor workers) {
@@ -63,6 +69,7 @@ final class InProcessKvClient implements LocalKvClient {
         this.kv = kv.onBehalfOf(caller, memory.tenant());
         this.leases = leases;
         this.hub = hub;
+        this.turns = turns;
     }
 
     private static Caller fixUser(Caller credentials, AuthState state) {
@@ -115,13 +122,19 @@ final class InProcessKvClient implements LocalKvClient {
         try {
             return operation.get();
         } catch (RuntimeException failure) {
-            return java.util.concurrent.CompletableFuture.failedFuture(failure);
+            return CompletableFuture.failedFuture(failure);
         }
     }
 
     @Override
-    public Executor worker() {
-        return worker;
+    public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
+        CompletableFuture<Long> turn = turns.await(kv, contender, freshness, worker);
+        CompletableFuture<ResponseHeader> authorized = turn.thenApply(revision -> {
+            authorizer().require(Access.READ, contender.queue());
+            return kv.member().header(revision);
+        });
+        CompletableFuture<?> unused = authorized.whenComplete((header, failure) -> turn.cancel(false));
+        return authorized;
     }
 
     @Override

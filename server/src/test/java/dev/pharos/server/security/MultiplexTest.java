@@ -154,6 +154,35 @@ class MultiplexTest {
     }
 
     @Test
+    void a_turn_comes_in_a_long_queue_whose_keys_are_written_again() throws Exception {
+        put("q/holder");
+        String turn = put("q/waiter");
+        for (int later = 0; later < 300; later++) {
+            put("q/later" + later);
+        }
+        send(carried(1, "AwaitTurn", turn));
+        put("q/holder");
+        put("q/waiter");
+        send(carried(2, "Put", "key: 'a'"));
+        assertThat(next().getId()).isEqualTo(2);
+        client.call("DeleteRange", "key: 'q/holder'");
+
+        assertThat(next()).extracting(Answer::getId, Answer::getCode).containsExactly(1L, 0);
+    }
+
+    @Test
+    void a_release_at_the_moment_when_a_wait_begins_is_not_missed() throws Exception {
+        put("q/0");
+        for (int round = 1; round <= 300; round++) {
+            String turn = put("q/" + round);
+            send(carried(1, "DeleteRange", "key: 'q/" + (round - 1) + "'"));
+            send(carried(2, "AwaitTurn", turn));
+
+            assertThat(List.of(next(), next())).extracting(Answer::getCode).containsOnly(0);
+        }
+    }
+
+    @Test
     void a_cancelled_call_gets_no_answer_and_frees_its_id() throws Exception {
         put("q/holder");
         Call waiter = carried(1, "AwaitTurn", put("q/waiter"));

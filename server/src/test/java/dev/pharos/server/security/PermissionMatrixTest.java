@@ -80,6 +80,7 @@ class PermissionMatrixTest {
             Observe              | p        | name: 'app'
             AwaitTurn            | p        | name: 'app' key: 'app/k' create_revision: 2
             AwaitTurn            |          | name: 'app' key: 'secret' create_revision: 2
+            Claim                | p        | name: 'app' lease: 3 count: 1
             Follow               | n r w p  |
             Follow               | p        | positions {prefix: 'app/f/' left: true}
             Follow               |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}

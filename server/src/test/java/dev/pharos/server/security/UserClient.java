@@ -19,6 +19,7 @@ import dev.pharos.wire.proto.pharospb.Call;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
+import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
@@ -63,6 +64,7 @@ record UserClient(Channel channel, String token) {
                         ElectionGrpc.getServiceDescriptor(),
                         CallsGrpc.getServiceDescriptor(),
                         TurnsGrpc.getServiceDescriptor(),
+                        QueuesGrpc.getServiceDescriptor(),
                         FollowersGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(

@@ -13,6 +13,7 @@ public final class Multiplexing {
 
     public static final String METHOD = OWN_METHODS + "Calls/Multiplex";
     public static final String AWAIT_TURN = OWN_METHODS + "Turns/AwaitTurn";
+    public static final String CLAIM = OWN_METHODS + "Queues/Claim";
     public static final String RANGE = "etcdserverpb.KV/Range";
 
     /** The methods that the stream carries. */
@@ -23,7 +24,8 @@ public final class Multiplexing {
             "etcdserverpb.KV/Txn",
             "etcdserverpb.Lease/LeaseGrant",
             "etcdserverpb.Lease/LeaseRevoke",
-            AWAIT_TURN);
+            AWAIT_TURN,
+            CLAIM);
 
     public static final int MAX_BATCH_CALLS = 128;
 

@@ -21,6 +21,7 @@ import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.Position;
+import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.proto.v3electionpb.ElectionGrpc;
 import dev.pharos.wire.proto.v3lockpb.LockGrpc;
@@ -194,6 +195,7 @@ final class AccessRules {
             authorizer.require(Access.READ, queueOf(request.getName()));
             authorizer.require(Access.READ, KeyRange.from(request.getKey(), ByteString.EMPTY));
         });
+        check(QueuesGrpc.getClaimMethod(), (authorizer, request) -> checkContender(authorizer, request.getName()));
         coordinate(LockGrpc.getUnlockMethod(), (authorizer, request) -> checkOwnKey(authorizer, request.getKey()));
         coordinate(
                 ElectionGrpc.getProclaimMethod(),

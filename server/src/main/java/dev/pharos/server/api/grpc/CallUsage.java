@@ -18,6 +18,7 @@ import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
 import dev.pharos.wire.proto.v3electionpb.ProclaimRequest;
@@ -152,6 +153,8 @@ final class CallUsage {
             read(watch.getCreateRequest().getKey());
         } else if (message instanceof TurnRequest turn) {
             read(turn.getKey());
+        } else if (message instanceof ClaimRequest claim) {
+            write(claim.getName().concat(SLASH));
         } else if (message instanceof LockRequest lock) {
             put(lock.getName().concat(SLASH), ByteString.EMPTY);
         } else if (message instanceof UnlockRequest unlock) {

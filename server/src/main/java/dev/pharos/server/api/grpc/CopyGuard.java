@@ -4,10 +4,12 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.wire.internal.QueueFolders;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -59,6 +61,9 @@ final class CopyGuard {
             Optional.of(KeyRange.from(delete.getKey(), delete.getRangeEnd()))
                     .filter(ALL_COPIES::intersects)
                     .ifPresent(writes::add);
+        } else if (request instanceof ClaimRequest claim && claim.getName().startsWith(COPIES)) {
+            writes.add(
+                    KeyRange.prefix(Bytes.fromByteString(claim.getName()).concat(Bytes.fromUtf8(QueueFolders.CLAIMS))));
         } else if (request instanceof TxnRequest txn) {
             for (RequestOp operation : Iterables.concat(txn.getSuccessList(), txn.getFailureList())) {
                 Object inner = switch (operation.getRequestCase()) {

@@ -36,7 +36,7 @@ final class AcquisitionAttempt {
     private CompletionStage<?> enqueuing = CompletableFuture.completedFuture(null);
 
     private @Nullable QueuedKey queuedKey;
-    private @Nullable CancellableResult<ResponseHeader> wait;
+    private @Nullable CompletableFuture<ResponseHeader> wait;
 
     /** What happens to the value of a key that the lease has enqueued before. */
     enum ExistingValue {
@@ -133,8 +133,8 @@ final class AcquisitionAttempt {
     }
 
     private void awaitTurn(Enqueued enqueued, QueuedKey own) {
-        wait = TurnWait.start(store, entry.keys(), own, Freshness.LINEARIZABLE);
-        onResult(wait.outcome(), header -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), header)));
+        wait = store.awaitTurn(entry.keys().contender(own), Freshness.LINEARIZABLE);
+        onResult(wait, header -> succeed(new Acquired(own, enqueued.lease(), enqueued.header(), header)));
     }
 
     private void succeed(Acquired acquired) {
@@ -148,7 +148,7 @@ final class AcquisitionAttempt {
         }
         done = true;
         if (wait != null) {
-            wait.cancel();
+            wait.cancel(false);
         }
         if (queuedKey == null) {
             enqueuing.whenComplete((enqueued, ignored) -> outcome.completeExceptionally(failure));

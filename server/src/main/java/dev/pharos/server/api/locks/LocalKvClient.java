@@ -1,17 +1,20 @@
 package dev.pharos.server.api.locks;
 
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 
 /**
  * Client for this member's own operations, on behalf of one caller: requests are validated, authorized and answered as
@@ -28,8 +31,12 @@ public interface LocalKvClient {
 
     CompletionStage<LeaseGrantResponse> grantLease(long ttlSeconds);
 
-    /** Runs the caller's work that must not hold up the thread of the watches, in turns with that of other tenants. */
-    Executor worker();
+    /**
+     * Waits until a key is the oldest of its queue, and fails if the key is deleted. Cancel the future to give up.
+     *
+     * @return the header of the read that showed the key as the oldest
+     */
+    CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness);
 
     /** Watches a range from a revision on. The watcher may be called before this returns. */
     OpenWatch watch(KeyRange range, long startRevision, Watcher watcher);

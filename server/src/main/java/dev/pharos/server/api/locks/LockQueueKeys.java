@@ -1,7 +1,7 @@
 package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -59,23 +59,8 @@ record LockQueueKeys(ByteString name) {
                 .build();
     }
 
-    /** Reads the key right before this one in the queue, and this key itself, at one revision. */
-    TxnRequest checkRequest(QueuedKey key, Freshness freshness) {
-        boolean isSerializable = freshness == Freshness.SERIALIZABLE;
-        // No key is created at revision 1, so the limit is never 0, which would mean no limit.
-        RangeRequest older = requestByAge(RangeRequest.SortOrder.DESCEND)
-                .setMaxCreateRevision(key.createRevision() - 1)
-                .setKeysOnly(true)
-                .setSerializable(isSerializable)
-                .build();
-        RangeRequest own = keyRequest(key.key()).toBuilder()
-                .setKeysOnly(true)
-                .setSerializable(isSerializable)
-                .build();
-        return TxnRequest.newBuilder()
-                .addSuccess(toOperation(older))
-                .addSuccess(toOperation(own))
-                .build();
+    TurnWaits.Contender contender(QueuedKey key) {
+        return new TurnWaits.Contender(range(), Bytes.fromByteString(key.key()), key.createRevision());
     }
 
     /**

@@ -3,12 +3,14 @@ package dev.pharos.server.api.locks;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnResponse;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The service {@code pharospb.Turns}. It spares the next holder of a lock a watch and a read of its own. */
@@ -30,8 +32,12 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
             return;
         }
         QueuedKey own = new QueuedKey(request.getKey(), request.getCreateRevision());
+        CompletableFuture<ResponseHeader> turn = clientFactory
+                .get()
+                .awaitTurn(new LockQueueKeys(request.getName()).contender(own), Freshness.SERIALIZABLE);
+        Runnable cancel = () -> turn.completeExceptionally(EtcdError.CONTEXT_CANCELED.toException());
         StageResponder.respondCancellable(
-                TurnWait.start(clientFactory.get(), new LockQueueKeys(request.getName()), own, Freshness.SERIALIZABLE)
+                new CancellableResult<>(turn, cancel)
                         .map(header ->
                                 TurnResponse.newBuilder().setHeader(header).build()),
                 call,

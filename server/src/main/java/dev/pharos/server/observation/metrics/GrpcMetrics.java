@@ -171,7 +171,9 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
             fullName = descriptor.getFullMethodName();
             isUnary = descriptor.getType() == MethodType.UNARY;
             isForKeysOrLeases = service.equals(KVGrpc.SERVICE_NAME) || service.equals(LeaseGrpc.SERVICE_NAME);
-            isWait = fullName.equals(Multiplexing.AWAIT_TURN) || service.equals(ConsoleGrpc.SERVICE_NAME);
+            isWait = fullName.equals(Multiplexing.AWAIT_TURN)
+                    || fullName.equals(Multiplexing.CLAIM)
+                    || service.equals(ConsoleGrpc.SERVICE_NAME);
             requests = isUnary ? unaryRequests : streamRequests;
         }
     }

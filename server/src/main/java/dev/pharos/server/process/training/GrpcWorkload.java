@@ -1,6 +1,7 @@
 package dev.pharos.server.process.training;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
@@ -23,7 +24,14 @@ import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.pharospb.AnswerBatch;
+import dev.pharos.wire.proto.pharospb.Call;
+import dev.pharos.wire.proto.pharospb.CallBatch;
+import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.TurnRequest;
+import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +55,7 @@ final class GrpcWorkload {
         long revision = keys.put(put("first")).getHeader().getRevision();
         useWatch();
         useLeases();
+        handOverLock();
         for (int i = 0; i < ROUNDS; i++) {
             revision = keys.put(put("value " + i)).getHeader().getRevision();
             keys.range(RangeRequest.newBuilder().setKey(KEY).build());
@@ -115,6 +124,47 @@ final class GrpcWorkload {
         leases.leaseTimeToLive(
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build());
         leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
+    }
+
+    /** As the Java client does it, in its stream of short calls. */
+    private void handOverLock() {
+        ByteString holder = KEY.concat(ByteString.copyFromUtf8("/holder"));
+        ByteString waiter = KEY.concat(ByteString.copyFromUtf8("/waiter"));
+        keys.put(PutRequest.newBuilder().setKey(holder).build());
+        TxnRequest.Builder entry = TxnRequest.newBuilder();
+        entry.addSuccessBuilder()
+                .getRequestRangeBuilder()
+                .setKey(holder)
+                .setRangeEnd(waiter)
+                .setCountOnly(true);
+        entry.addSuccessBuilder().getRequestPutBuilder().setKey(waiter);
+        TurnRequest turn = TurnRequest.newBuilder()
+                .setName(KEY)
+                .setKey(waiter)
+                .setCreateRevision(keys.txn(entry.build()).getHeader().getRevision())
+                .build();
+        FirstResponse<AnswerBatch> answers = new FirstResponse<>();
+        StreamObserver<CallBatch> calls = CallsGrpc.newStub(channel)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .multiplex(answers);
+        calls.onNext(CallBatch.newBuilder()
+                .addCalls(carried(1, TurnsGrpc.getAwaitTurnMethod(), turn))
+                .addCalls(carried(
+                        2,
+                        KVGrpc.getDeleteRangeMethod(),
+                        DeleteRangeRequest.newBuilder().setKey(holder).build()))
+                .build());
+        answers.await();
+        calls.onCompleted();
+    }
+
+    private static <Q extends MessageLite> Call carried(long id, MethodDescriptor<Q, ?> method, Q request) {
+        return Call.newBuilder()
+                .setId(id)
+                .setMethod(method.getFullMethodName())
+                .setRequest(request.toByteString())
+                .setRequireLeader(true)
+                .build();
     }
 
     /** Waits for the first response of a stream, or for its end. */

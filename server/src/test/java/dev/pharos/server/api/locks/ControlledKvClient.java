@@ -2,6 +2,8 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
@@ -11,13 +13,15 @@ import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.KeyRange;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -191,8 +195,47 @@ final class ControlledKvClient implements LocalKvClient {
         return ByteString.copyFromUtf8(text);
     }
 
+    /** Checks the queue again after each change in it. */
     @Override
-    public Executor worker() {
-        return Runnable::run;
+    public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
+        CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
+        Runnable check = () -> check(contender, turn);
+        OpenWatch watch = watch(contender.queue(), pairs.revision() + 1, new Watcher() {
+            @Override
+            public void onEvents(List<Event> events) {
+                check.run();
+            }
+
+            @Override
+            public void onCanceled(long compactRevision, String reason) {
+                turn.completeExceptionally(
+                        Status.UNKNOWN.withDescription(reason).asRuntimeException());
+            }
+        });
+        CompletableFuture<?> unused = turn.whenComplete((header, failure) -> watch.close());
+        check.run();
+        return turn;
+    }
+
+    private void check(TurnWaits.Contender contender, CompletableFuture<ResponseHeader> turn) {
+        RangeRequest queue = RangeRequest.newBuilder()
+                .setKey(contender.queue().key().toByteString())
+                .setRangeEnd(contender.queue().rangeEnd().toByteString())
+                .build();
+        range(queue).whenComplete((response, failure) -> {
+            if (failure != null) {
+                turn.completeExceptionally(failure);
+                return;
+            }
+            List<Long> created = response.getKvsList().stream()
+                    .map(KeyValue::getCreateRevision)
+                    .sorted()
+                    .toList();
+            if (!created.contains(contender.createRevision())) {
+                turn.completeExceptionally(new RequestRejectedException(EtcdError.LOCK_SESSION_EXPIRED));
+            } else if (created.get(0) == contender.createRevision()) {
+                turn.complete(response.getHeader());
+            }
+        });
     }
 }

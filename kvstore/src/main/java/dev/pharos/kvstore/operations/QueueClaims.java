@@ -1,0 +1,290 @@
+package dev.pharos.kvstore.operations;
+
+import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.QueueFolders;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.Compare.CompareTarget;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.pharospb.ClaimRequest;
+import dev.pharos.wire.proto.pharospb.ClaimResponse;
+import dev.pharos.wire.proto.pharospb.ItemClaim;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses and claims the items of work queues for their consumers, see {@code pharospb.Queues}. Thread-safe.
+ *
+ * <p>Only the conditions of the transaction make a claim exclusive. What this class remembers merely keeps the callers
+ * of one member from choosing the same items.
+ */
+// The futures of the last callbacks in a chain are ignored.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class QueueClaims {
+    private static final int MAX_ITEMS = 32;
+    private static final long MAX_WAIT_MILLIS = 100;
+
+    /** These bound the work of one call on its event loop. */
+    private static final int MAX_SKIPPED_ITEMS = 256;
+
+    private static final int MAX_LOOKS = 8;
+    private static final int MAX_ID_BYTES = 64;
+
+    /** A response of this size needs no memory from a budget, so it can't be refused after the items are claimed. */
+    private static final long MAX_PAIR_BYTES = ResponseMemoryBudget.UNCOUNTED_BYTES - 128;
+
+    /** The keys of the items whose claims are on their way through the log. */
+    private final Set<Bytes> chosen = ConcurrentHashMap.newKeySet();
+
+    /** The calls that wait, in the order of their arrival, by the prefix of their items. Guarded by {@code this}. */
+    private final Map<Bytes, Set<Call>> waiting = new HashMap<>();
+
+    /**
+     * Starts a call, whose permissions and lengths are checked. Completing the future ends a wait.
+     *
+     * @param kv proposes for the caller
+     * @param loop the current thread, which runs all steps
+     */
+    public CompletableFuture<ClaimResponse> claim(
+            KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
+        Call call = new Call(kv, request, loop);
+        call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.look());
+        return call.response;
+    }
+
+    /** Wakes one call for each new item. Called on the apply thread. */
+    public synchronized void published(ChangeBatch batch) {
+        for (int index = 0; index < batch.events().size() && !waiting.isEmpty(); index++) {
+            Event event = batch.events().get(index);
+            Set<Call> calls = event.kind() == Event.Kind.PUT ? waiting.get(folderOf(event.key())) : null;
+            if (calls != null) {
+                calls.iterator().next().wakeAndLook();
+            }
+        }
+    }
+
+    private static Bytes folderOf(Bytes key) {
+        int end = key.length();
+        while (end > 0 && key.length() - end <= MAX_ID_BYTES && key.byteAt(end - 1) != '/') {
+            end--;
+        }
+        return key.slice(0, end);
+    }
+
+    private synchronized void sleep(Call call) {
+        waiting.computeIfAbsent(call.items.key(), none -> new LinkedHashSet<>()).add(call);
+    }
+
+    /** Returns whether the call was waiting. The caller must then go on with it. */
+    private synchronized boolean tryWake(Call call) {
+        Set<Call> calls = waiting.get(call.items.key());
+        boolean wasWaiting = calls != null && calls.remove(call);
+        if (wasWaiting && calls.isEmpty()) {
+            waiting.remove(call.items.key());
+        }
+        return wasWaiting;
+    }
+
+    /** Owned by its event loop. */
+    private final class Call {
+        private final KvOperations kv;
+        private final ClaimRequest request;
+        private final ScheduledExecutorService loop;
+        private final Bytes name;
+        private final KeyRange items;
+        private final long deadline;
+        private final CompletableFuture<ClaimResponse> response = new CompletableFuture<>();
+        private int looks;
+
+        /** Null until the call waits for the first time. */
+        private @Nullable Future<?> timer;
+
+        Call(KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
+            this.kv = kv;
+            this.request = request;
+            this.loop = loop;
+            this.name = Bytes.fromByteString(request.getName());
+            this.items = KeyRange.prefix(key(QueueFolders.ITEMS, Bytes.EMPTY));
+            long millis = Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS);
+            this.deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        }
+
+        private Bytes key(String folder, Bytes id) {
+            return name.concat(Bytes.fromUtf8(folder)).concat(id);
+        }
+
+        private Bytes idOf(Bytes itemKey) {
+            return itemKey.slice(items.key().length());
+        }
+
+        <T> void after(CompletionStage<T> step, Consumer<T> next) {
+            step.thenAcceptAsync(next, loop).exceptionally(failure -> {
+                response.completeExceptionally(CompletionCause.of(failure));
+                return null;
+            });
+        }
+
+        void look() {
+            ReadView view = kv.view();
+            List<IndexEntry> taken = new ArrayList<>();
+            boolean mayWait = looks++ < MAX_LOOKS && !isCancelled(view) && !hasDueItems(view) && choose(view, taken);
+            if (!taken.isEmpty()) {
+                commit(taken);
+            } else if (mayWait && deadline - System.nanoTime() > 0) {
+                awaitItem(view);
+            } else {
+                respond(view.revision(), List.of());
+            }
+        }
+
+        private boolean isCancelled(ReadView view) {
+            return response.isDone() || exists(view, cancellation());
+        }
+
+        private Bytes cancellation() {
+            return key(QueueFolders.CANCELLATIONS, Bytes.fromByteString(request.getToken()));
+        }
+
+        private boolean hasDueItems(ReadView view) {
+            Bytes end = key(QueueFolders.DELAYED, Bytes.fromByteString(request.getFirstNotDue()));
+            return view.count(KeyRange.from(key(QueueFolders.DELAYED, Bytes.EMPTY), end)) > 0;
+        }
+
+        /** Takes the first free items, and never passes over one. Returns whether it has seen the end of the queue. */
+        private boolean choose(ReadView view, List<IndexEntry> taken) {
+            long wanted = Math.min(Integer.toUnsignedLong(request.getCount()), MAX_ITEMS);
+            long bytes = 0;
+            int skipped = 0;
+            IndexCursor item = view.cursor(items);
+            while (item.nextLive()) {
+                if (taken.size() == wanted
+                        || skipped == MAX_SKIPPED_ITEMS
+                        || item.keyLength() > items.key().length() + MAX_ID_BYTES) {
+                    return false;
+                }
+                Bytes key = item.key();
+                if (chosen.contains(key) || exists(view, key(QueueFolders.CLAIMS, idOf(key)))) {
+                    skipped++;
+                } else if (bytes + item.pairBytes() > MAX_PAIR_BYTES
+                        || (timer != null && exists(view, key(QueueFolders.ATTEMPTS, idOf(key))))) {
+                    return false;
+                } else if (chosen.add(key)) {
+                    bytes += item.pairBytes();
+                    taken.add(item.entry());
+                }
+            }
+            return true;
+        }
+
+        private void awaitItem(ReadView seen) {
+            if (timer == null) {
+                Future<?> end = loop.schedule(this::wakeAndLook, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                response.whenComplete((ended, failure) -> {
+                    end.cancel(false);
+                    tryWake(this);
+                });
+                timer = end;
+            }
+            sleep(this);
+            // An item that has come since the look has woken nobody.
+            if (kv.member().store().view().count(items) > seen.count(items)) {
+                wakeAndLook();
+            }
+        }
+
+        /** Any thread. */
+        void wakeAndLook() {
+            if (tryWake(this)) {
+                after(CompletableFuture.completedFuture(true), woken -> look());
+            }
+        }
+
+        private void commit(List<IndexEntry> taken) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasModRevision(cancellation(), 0));
+            taken.forEach(item -> addClaim(txn, item));
+            CompletionStage<TxnResponse> committed = CompletableFuture.completedFuture(txn.build())
+                    .thenCompose(kv::txn)
+                    .whenComplete((result, failure) -> taken.forEach(item -> chosen.remove(item.key())));
+            after(committed, result -> {
+                if (result.getSucceeded()) {
+                    respond(result.getHeader().getRevision(), claimsOf(result));
+                } else {
+                    look();
+                }
+            });
+        }
+
+        /** The item must be unchanged, because its size is counted. */
+        private void addClaim(TxnRequest.Builder txn, IndexEntry item) {
+            Bytes claim = key(QueueFolders.CLAIMS, idOf(item.key()));
+            txn.addCompare(hasModRevision(item.key(), item.modifiedRevision())).addCompare(hasModRevision(claim, 0));
+            txn.addSuccessBuilder().getRequestRangeBuilder().setKey(item.key().toByteString());
+            txn.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(key(QueueFolders.ATTEMPTS, idOf(item.key())).toByteString())
+                    .setPrevKv(true);
+            txn.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(claim.toByteString())
+                    .setValue(request.getToken())
+                    .setLease(request.getLease());
+        }
+
+        private List<ItemClaim> claimsOf(TxnResponse result) {
+            List<ItemClaim> claims = new ArrayList<>();
+            for (int first = 0; first < result.getResponsesCount(); first += 3) {
+                var item = result.getResponses(first).getResponseRange().getKvs(0);
+                long earlier = result.getResponses(first + 1)
+                        .getResponsePut()
+                        .getPrevKv()
+                        .getVersion();
+                claims.add(ItemClaim.newBuilder()
+                        .setId(item.getKey().substring(items.key().length()))
+                        .setValue(item.getValue())
+                        .setAttempts(earlier + 1)
+                        .build());
+            }
+            return claims;
+        }
+
+        private void respond(long revision, List<ItemClaim> claims) {
+            response.complete(ClaimResponse.newBuilder()
+                    .setHeader(kv.member().header(revision))
+                    .addAllClaims(claims)
+                    .build());
+        }
+    }
+
+    private static boolean exists(ReadView view, Bytes key) {
+        IndexEntry entry = view.entry(key);
+        return entry != null && entry.isLive();
+    }
+
+    private static Compare hasModRevision(Bytes key, long revision) {
+        return Compare.newBuilder()
+                .setKey(key.toByteString())
+                .setTarget(CompareTarget.MOD)
+                .setModRevision(revision)
+                .build();
+    }
+}

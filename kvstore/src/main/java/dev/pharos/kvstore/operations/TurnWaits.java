@@ -1,0 +1,230 @@
+package dev.pharos.kvstore.operations;
+
+import dev.pharos.kvstore.index.IndexCursor;
+import dev.pharos.kvstore.index.IndexEntry;
+import dev.pharos.kvstore.model.ChangeBatch;
+import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.model.Event;
+import dev.pharos.kvstore.model.Event.SubRevision;
+import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.mvcc.ReadView;
+import dev.pharos.kvstore.operations.KvOperations.Freshness;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contenders for locks and elections that wait on this member until their key is the oldest of its queue.
+ * Thread-safe.
+ *
+ * <p>A wait sleeps until its own key or that of its predecessor changes. It knows both by the positions of their newest
+ * records, which each event names as its {@linkplain Event#previous previous} one; so it holds no key of somebody else.
+ * The apply thread hands a lock over itself, as far as that is quick, and leaves the rest to the waits' workers.
+ */
+public final class TurnWaits implements ChangeBatchListener {
+    /** A look reads the whole queue from the index. */
+    private static final int MAX_KEYS_OF_QUICK_LOOK = 256;
+
+    /** One change may wake any number of waits. */
+    private static final int MAX_QUICK_LOOKS_PER_BATCH = 16;
+
+    private static final long BUSY_MILLIS = 100;
+
+    /** A key in a queue. The same key with another create revision belongs to another contender. */
+    public record Contender(KeyRange queue, Bytes key, long createRevision) {}
+
+    /** Guarded by {@code this}. */
+    private final Map<SubRevision, Set<Wait>> sleeping = new HashMap<>();
+
+    private volatile boolean isStopped;
+
+    /**
+     * Waits for a contender's turn; cancel the future to give up. It doesn't check permissions.
+     *
+     * @param worker runs what would hold up the apply thread or an event loop
+     * @return the revision at which the key was the oldest; fails with LOCK_SESSION_EXPIRED if the key is deleted
+     */
+    public CompletableFuture<Long> await(KvOperations kv, Contender contender, Freshness freshness, Executor worker) {
+        Wait wait = new Wait(kv, contender, freshness, worker);
+        CompletableFuture<?> unused = wait.turn.whenComplete((revision, failure) -> tryWake(wait));
+        wait.check(freshness);
+        return wait.turn;
+    }
+
+    @Override
+    public void published(ChangeBatch batch) {
+        int looks = 0;
+        for (Wait wait : wake(batch.events())) {
+            if (looks++ < MAX_QUICK_LOOKS_PER_BATCH) {
+                wait.check(wait.freshness);
+            } else {
+                wait.onWorker(() -> wait.check(wait.freshness));
+            }
+        }
+    }
+
+    @Override
+    public void restored(long revision) {
+        wakeAll().forEach(wait -> wait.onWorker(() -> wait.check(wait.freshness)));
+    }
+
+    /** Ends all waits with STOPPED, also later ones. */
+    public void stop() {
+        isStopped = true;
+        wakeAll().forEach(wait -> wait.fail(EtcdError.STOPPED));
+    }
+
+    private synchronized List<Wait> wake(List<Event> changes) {
+        List<Wait> woken = new ArrayList<>(0);
+        for (int index = 0; index < changes.size() && !sleeping.isEmpty(); index++) {
+            Set<Wait> waits = sleeping.remove(changes.get(index).previous());
+            if (waits != null) {
+                woken.addAll(waits);
+                waits.forEach(this::tryWake);
+            }
+        }
+        return woken;
+    }
+
+    private synchronized List<Wait> wakeAll() {
+        List<Wait> woken =
+                sleeping.values().stream().flatMap(Set::stream).distinct().toList();
+        woken.forEach(this::tryWake);
+        return woken;
+    }
+
+    private synchronized void sleep(Wait wait, List<SubRevision> records) {
+        if (!wait.turn.isDone()) {
+            wait.records = records;
+            for (SubRevision record : records) {
+                sleeping.computeIfAbsent(record, none -> new HashSet<>(2)).add(wait);
+            }
+        }
+    }
+
+    /** Returns whether the wait was sleeping. The caller is then the only one that may go on with it. */
+    private synchronized boolean tryWake(Wait wait) {
+        List<SubRevision> records = wait.records;
+        wait.records = List.of();
+        for (SubRevision record : records) {
+            Set<Wait> waits = sleeping.get(record);
+            if (waits != null && waits.remove(wait) && waits.isEmpty()) {
+                sleeping.remove(record);
+            }
+        }
+        return !records.isEmpty();
+    }
+
+    private static SubRevision newestRecord(IndexEntry entry) {
+        return new SubRevision(entry.modifiedRevision(), entry.modifiedSub());
+    }
+
+    private final class Wait {
+        private final KvOperations kv;
+        private final Contender contender;
+        private final Freshness freshness;
+        private final Executor worker;
+        private final CompletableFuture<Long> turn = new CompletableFuture<>();
+
+        /** Empty unless the wait sleeps. Guarded by the outer object. */
+        private List<SubRevision> records = List.of();
+
+        Wait(KvOperations kv, Contender contender, Freshness freshness, Executor worker) {
+            this.kv = kv;
+            this.contender = contender;
+            this.freshness = freshness;
+            this.worker = worker;
+        }
+
+        void check(Freshness wanted) {
+            CompletableFuture<?> unused = kv.awaitFreshness(wanted).whenComplete((fresh, failure) -> {
+                if (failure != null) {
+                    turn.completeExceptionally(CompletionCause.of(failure));
+                    return;
+                }
+                ReadView view = kv.view();
+                if (view.count(contender.queue()) <= MAX_KEYS_OF_QUICK_LOOK) {
+                    look(view, wanted);
+                } else {
+                    onWorker(() -> look(kv.view(), wanted));
+                }
+            });
+        }
+
+        private void look(ReadView view, Freshness read) {
+            IndexEntry own = view.entry(contender.key());
+            if (view.revision() < contender.createRevision() && read == Freshness.SERIALIZABLE) {
+                // The key was written through another member, and this one lags.
+                check(Freshness.LINEARIZABLE);
+            } else if (own == null || !own.isLive() || own.createRevision() != contender.createRevision()) {
+                fail(EtcdError.LOCK_SESSION_EXPIRED);
+            } else {
+                IndexEntry predecessor = predecessor(view);
+                if (predecessor == null) {
+                    turn.complete(view.revision());
+                } else {
+                    sleepOn(own, predecessor);
+                }
+            }
+        }
+
+        private @Nullable IndexEntry predecessor(ReadView view) {
+            IndexEntry found = null;
+            IndexCursor keys = view.cursor(contender.queue());
+            while (keys.nextLive()) {
+                long created = keys.createRevision();
+                if (created < contender.createRevision() && (found == null || created > found.createRevision())) {
+                    found = keys.entry();
+                }
+            }
+            return found;
+        }
+
+        /** A change is in the store's view before it is published here, so it is seen in one way or the other. */
+        private void sleepOn(IndexEntry own, IndexEntry predecessor) {
+            sleep(this, List.of(newestRecord(own), newestRecord(predecessor)));
+            ReadView now = kv.member().store().view();
+            if (isStopped) {
+                fail(EtcdError.STOPPED);
+            } else if ((hasChanged(own, now) || hasChanged(predecessor, now)) && tryWake(this)) {
+                onWorker(() -> check(freshness));
+            }
+        }
+
+        private boolean hasChanged(IndexEntry entry, ReadView now) {
+            IndexEntry current = now.entry(entry.key());
+            return current == null || current.modifiedRevision() != entry.modifiedRevision();
+        }
+
+        void onWorker(Runnable step) {
+            if (turn.isDone()) {
+                return;
+            }
+            try {
+                worker.execute(step);
+            } catch (RejectedExecutionException busyOrStopped) {
+                if (isStopped) {
+                    fail(EtcdError.STOPPED);
+                }
+                CompletableFuture.delayedExecutor(BUSY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> onWorker(step));
+            }
+        }
+
+        void fail(EtcdError error) {
+            turn.completeExceptionally(new RequestRejectedException(error));
+        }
+    }
+}
