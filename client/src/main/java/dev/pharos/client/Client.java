@@ -18,6 +18,9 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.Internal;
+import dev.pharos.wire.proto.pharospb.ClaimRequest;
+import dev.pharos.wire.proto.pharospb.ClaimResponse;
+import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.value.Bytes;
@@ -145,24 +148,40 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Lets the server wait until a key is the oldest one of a queue. The future completes on the network thread.
+     * Returns whether the member that calls go to is known to have those that etcd lacks.
      *
-     * @param queue its keys start with this name and a slash
-     * @return empty if the server isn't known to offer that
      * @hidden
      */
     @Internal
-    public Optional<CompletableFuture<?>> awaitTurn(String queue, String key, long createRevision) {
-        if (!channel.hasOwnCalls()) {
-            return Optional.empty();
-        }
+    public boolean hasOwnCalls() {
+        return channel.hasOwnCalls();
+    }
+
+    /**
+     * Lets the server wait until a key is the oldest one of a queue. The future completes on the network thread.
+     *
+     * @param queue its keys start with this name and a slash
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<?> awaitTurn(String queue, String key, long createRevision) {
         TurnRequest request = TurnRequest.newBuilder()
                 .setName(namespace.addPrefix(Bytes.fromUtf8(queue)).toByteString())
                 .setKey(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString())
                 .setCreateRevision(createRevision)
                 .build();
-        return Optional.of(
-                channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED)));
+        return channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED));
+    }
+
+    /**
+     * Lets the server claim items of a work queue. The future completes on the network thread.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<ClaimResponse> claim(String queue, ClaimRequest.Builder request) {
+        request.setName(namespace.addPrefix(Bytes.fromUtf8(queue)).toByteString());
+        return channel.call(RpcRequest.nonIdempotent(QueuesGrpc.getClaimMethod(), request.build(), timeout));
     }
 
     /**

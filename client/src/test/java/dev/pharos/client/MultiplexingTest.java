@@ -50,7 +50,7 @@ final class MultiplexingTest {
     }
 
     private static boolean hasStream(Client client) {
-        return client.awaitTurn("none", "none", 2).isPresent();
+        return client.hasOwnCalls();
     }
 
     @Test
@@ -108,8 +108,7 @@ final class MultiplexingTest {
         try (Client client = connect(Client.builder().namespace("app/"))) {
             client.kv().put("q/holder", "");
             long revision = client.kv().put("q/waiter", "").revision();
-            CompletableFuture<?> turn =
-                    client.awaitTurn("q", "q/waiter", revision).orElseThrow();
+            CompletableFuture<?> turn = client.awaitTurn("q", "q/waiter", revision);
             client.kv().get("none");
             proxy.breakConnections();
             client.kv().get("none");

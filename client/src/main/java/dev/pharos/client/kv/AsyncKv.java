@@ -104,7 +104,13 @@ public final class AsyncKv {
         return map(rpc.put(namespace.addPrefix(request.request()), timeout), decoder::put);
     }
 
-    CompletableFuture<DeleteResult> send(Delete request) {
+    /**
+     * Like {@link #delete(Delete)}, but completes on the network thread.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<DeleteResult> send(Delete request) {
         return map(rpc.delete(namespace.addPrefix(request.request()), timeout), decoder::delete);
     }
 

@@ -1,11 +1,13 @@
 package dev.pharos.client.kv;
 
 import dev.pharos.client.internal.Namespace;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import java.util.List;
 import java.util.Optional;
 
 /** Converts protobuf responses to results and removes the namespace from their keys. */
@@ -13,7 +15,7 @@ record ResultDecoder(Namespace namespace) {
     GetResult get(RangeResponse response) {
         return new GetResult(
                 response.getHeader().getRevision(),
-                response.getKvsList().stream().map(namespace::removePrefix).toList(),
+                pairs(response.getKvsList()),
                 response.getCount(),
                 response.getMore());
     }
@@ -26,16 +28,23 @@ record ResultDecoder(Namespace namespace) {
 
     DeleteResult delete(DeleteRangeResponse response) {
         return new DeleteResult(
-                response.getHeader().getRevision(),
-                response.getDeleted(),
-                response.getPrevKvsList().stream().map(namespace::removePrefix).toList());
+                response.getHeader().getRevision(), response.getDeleted(), pairs(response.getPrevKvsList()));
     }
 
     TxnResult txn(TxnResponse response) {
-        return new TxnResult(
-                response.getHeader().getRevision(),
-                response.getSucceeded(),
-                response.getResponsesList().stream().map(this::operationResult).toList());
+        OperationResult[] results = new OperationResult[response.getResponsesCount()];
+        for (int index = 0; index < results.length; index++) {
+            results[index] = operationResult(response.getResponses(index));
+        }
+        return new TxnResult(response.getHeader().getRevision(), response.getSucceeded(), List.of(results));
+    }
+
+    private List<KeyValue> pairs(List<dev.pharos.wire.proto.mvccpb.KeyValue> encoded) {
+        KeyValue[] pairs = new KeyValue[encoded.size()];
+        for (int index = 0; index < pairs.length; index++) {
+            pairs[index] = namespace.removePrefix(encoded.get(index));
+        }
+        return List.of(pairs);
     }
 
     private OperationResult operationResult(ResponseOp response) {

@@ -2,7 +2,7 @@ package dev.pharos.client.kv;
 
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,6 +15,8 @@ import java.util.List;
  * A branch must not write a key twice. Transactions can be nested.
  */
 public final class Txn extends Operation {
+    private static final Txn EMPTY = new Txn(TxnRequest.newBuilder());
+
     private final TxnRequest request;
 
     private Txn(TxnRequest.Builder request) {
@@ -23,18 +25,21 @@ public final class Txn extends Operation {
 
     /** Starts a transaction with these conditions. Without any, the operations of {@link #then} are always executed. */
     public static Txn when(Compare... conditions) {
-        return new Txn(TxnRequest.newBuilder()).and(conditions);
+        return EMPTY.and(conditions);
     }
 
     /** Creates a transaction without conditions. */
     public static Txn of(Operation... operations) {
-        return when().then(operations);
+        return EMPTY.then(operations);
     }
 
     /** Adds conditions. */
     public Txn and(Compare... conditions) {
-        return new Txn(request.toBuilder()
-                .addAllCompare(Arrays.stream(conditions).map(Compare::condition).toList()));
+        TxnRequest.Builder extended = request.toBuilder();
+        for (Compare condition : conditions) {
+            extended.addCompare(condition.condition());
+        }
+        return new Txn(extended);
     }
 
     /** Adds operations for the case that all conditions hold. */
@@ -48,7 +53,11 @@ public final class Txn extends Operation {
     }
 
     private static List<RequestOp> toRequestOps(Operation... operations) {
-        return Arrays.stream(operations).map(Operation::toRequestOp).toList();
+        List<RequestOp> converted = new ArrayList<>(operations.length);
+        for (Operation operation : operations) {
+            converted.add(operation.toRequestOp());
+        }
+        return converted;
     }
 
     @Override

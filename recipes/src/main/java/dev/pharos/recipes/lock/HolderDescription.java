@@ -4,8 +4,8 @@ import dev.pharos.client.model.KeyValue;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Describes the holders and waiters of a lock for humans, in the values of keys and in messages. No program reads it.
@@ -13,10 +13,21 @@ import java.util.List;
 final class HolderDescription {
     private static final String PROCESS = "pid " + ProcessHandle.current().pid() + " on " + host();
 
+    /** Formatting the time costs more than the rest of an acquisition, so the text of the current second is kept. */
+    private static final AtomicReference<Text> LATEST = new AtomicReference<>(new Text(0, ""));
+
+    private record Text(long second, String text) {}
+
     private HolderDescription() {}
 
     static String now() {
-        return PROCESS + " since " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        long second = System.currentTimeMillis() / 1000;
+        Text latest = LATEST.get();
+        if (latest.second() != second) {
+            latest = new Text(second, PROCESS + " since " + Instant.ofEpochSecond(second));
+            LATEST.set(latest);
+        }
+        return latest.text();
     }
 
     /**

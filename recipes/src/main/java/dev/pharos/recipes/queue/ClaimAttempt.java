@@ -1,5 +1,6 @@
 package dev.pharos.recipes.queue;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
@@ -12,6 +13,9 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.proto.pharospb.ClaimRequest;
+import dev.pharos.wire.proto.pharospb.ClaimResponse;
+import dev.pharos.wire.proto.pharospb.ItemClaim;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,10 +57,41 @@ final class ClaimAttempt {
                         .toList())
                 .toList();
         Operation[] claims = alternatives.stream().map(this::claimOneOf).toArray(Operation[]::new);
-        return context.kv()
-                .commit(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
-                .thenApply(result -> claimed(alternatives, result))
-                .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
+        return cancelIfUnknown(context.kv()
+                .send(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
+                .thenApply(result -> claimed(alternatives, result)));
+    }
+
+    /**
+     * Lets a Pharos server choose the items. Completes with none if there are none, or if the server leaves them to
+     * {@link #start}.
+     */
+    CompletableFuture<List<ClaimedItem>> askServer(int count, long waitMillis) {
+        ClaimRequest.Builder request = ClaimRequest.newBuilder()
+                .setCount(count)
+                .setLease(lease.id())
+                .setToken(ByteString.copyFromUtf8(token))
+                .setFirstNotDue(ByteString.copyFromUtf8(QueueKeys.firstNotDue()))
+                .setWaitMillis((int) waitMillis);
+        return cancelIfUnknown(context.client().claim(keys.name(), request).thenApply(this::claimed));
+    }
+
+    private List<ClaimedItem> claimed(ClaimResponse response) {
+        List<ClaimedItem> claims = new ArrayList<>();
+        for (ItemClaim claim : response.getClaimsList()) {
+            Bytes value = Bytes.fromByteString(claim.getValue());
+            long revision = response.getHeader().getRevision();
+            claims.add(new ClaimedItem(
+                    context,
+                    lease,
+                    new ClaimedItem.Details(claim.getId().toStringUtf8(), value, claim.getAttempts(), revision)));
+        }
+        return claims;
+    }
+
+    private CompletableFuture<List<ClaimedItem>> cancelIfUnknown(CompletableFuture<List<ClaimedItem>> attempt) {
+        return attempt.exceptionallyCompose(
+                failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
                         ? cancel().handle((ignored, cancelFailure) -> List.of())
                         : CompletableFuture.failedFuture(failure));
     }

@@ -95,7 +95,7 @@ public final class ClaimedItem implements AutoCloseable {
      * @throws ClaimLostException if this consumer doesn't have the item any more
      */
     public void ack() {
-        Futures.await(ackAsync());
+        ack(Txn.of());
     }
 
     /** Asynchronous variant of {@link #ack()}. */
@@ -113,11 +113,15 @@ public final class ClaimedItem implements AutoCloseable {
      * @throws ClaimLostException if this consumer doesn't have the item any more
      */
     public boolean ack(Txn results) {
-        return Futures.await(ackAsync(results));
+        return Futures.await(acknowledge(results));
     }
 
     /** Asynchronous variant of {@link #ack(Txn)}. */
     public CompletableFuture<Boolean> ackAsync(Txn results) {
+        return context.dispatch(acknowledge(results));
+    }
+
+    private CompletableFuture<Boolean> acknowledge(Txn results) {
         return endClaim(
                 results.then(Delete.key(keys.itemKey(details.id())), Delete.key(keys.attemptsKey(details.id()))));
     }
@@ -172,6 +176,15 @@ public final class ClaimedItem implements AutoCloseable {
         return retryAfterAsync(context.options().retryDelay().multipliedBy(1L << doublings));
     }
 
+    /** Releases an item that no consumer has seen. A first attempt doesn't count then; the number can't be lowered. */
+    void takeBack() {
+        if (details.attempts() == 1) {
+            releaseWith(Delete.key(keys.attemptsKey(details.id())));
+        } else {
+            releaseWith();
+        }
+    }
+
     boolean isEnded() {
         return ended;
     }
@@ -186,7 +199,7 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     private CompletableFuture<Void> releaseWith(Operation... operations) {
-        return endClaim(Txn.of(operations)).handle((isApplied, failure) -> {
+        return context.dispatch(endClaim(Txn.of(operations))).handle((isApplied, failure) -> {
             if (failure == null || CompletionCause.of(failure) instanceof ClaimLostException) {
                 return null;
             }

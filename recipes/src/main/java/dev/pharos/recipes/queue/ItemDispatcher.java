@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Claims items for all pending {@code poll} calls of this process, and hands them out in the order of the calls. One
- * read and one transaction serve many calls, so the workers of a process don't conflict with each other.
+ * read and one transaction serve many calls, so the workers of a process don't conflict with each other. A Pharos
+ * server is asked first: it needs one request for both, and keeps processes from conflicting, too.
  *
  * <pre>
  *   idle --poll called--&gt; reads the queue --no items--&gt; waits --event, timeout--&gt; reads the queue
@@ -36,6 +37,9 @@ final class ItemDispatcher {
     /** After this time every waiting process reads the queue itself, in case the one that watches it is paused. */
     private static final long MIN_POLL_MILLIS = 2_000;
 
+    /** In a busy queue the next item comes within this time, so its consumers never join the idle ones. */
+    private static final long SERVER_WAIT_MILLIS = 50;
+
     private static final long RETRY_DELAY_MILLIS = 200;
 
     private final QueueContext context;
@@ -50,9 +54,9 @@ final class ItemDispatcher {
 
     /**
      * Wakes the dispatcher. It is created before each read of the queue, so that no event is missed meanwhile. Any
-     * thread may complete it.
+     * thread may complete it: with true for an event, and with false after a timeout.
      */
-    private volatile CompletableFuture<Void> wakeUp = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> wakeUp = new CompletableFuture<>();
 
     ItemDispatcher(QueueContext context) {
         this.context = context;
@@ -75,17 +79,18 @@ final class ItemDispatcher {
                 wake();
             } else {
                 running = true;
-                readQueue();
+                readQueue(true);
             }
         });
         return request.served();
     }
 
     private void wake() {
-        wakeUp.complete(null);
+        wakeUp.complete(true);
     }
 
-    private void readQueue() {
+    /** @param expectsItems otherwise this is only the periodic look of an idle process */
+    private void readQueue(boolean expectsItems) {
         requests.removeIf(TakeRequest::isServed);
         if (requests.isEmpty()) {
             watcher.stop();
@@ -93,45 +98,74 @@ final class ItemDispatcher {
             return;
         }
         wakeUp = new CompletableFuture<>();
-        List<TakeRequest> pending = List.copyOf(requests);
         CompletableFuture<KeepAliveLease> lease = context.session().leaseAsync();
         if (!lease.isDone()) {
             handleFailure(context.session().noLeaseException());
-            return;
+        } else if (expectsItems && context.client().hasOwnCalls()) {
+            then(lease, this::askServer);
+        } else {
+            then(lease, this::readAndClaim);
         }
-        then(
-                lease,
-                granted -> then(storage.readClaimable(Math.min(MAX_READ, MAX_CHOICES * pending.size())), items -> {
-                    if (items.free().isEmpty()) {
-                        pending.forEach(TakeRequest::expireIfLate);
-                        await(items);
-                    } else {
-                        claim(items, granted, pending);
-                    }
-                }));
+    }
+
+    /** Whatever the server doesn't do, or refuses, the ordinary requests do, or they say what is wrong. */
+    private void askServer(KeepAliveLease lease) {
+        long waitMillis = Math.max(0, Math.min(SERVER_WAIT_MILLIS, millisToFirstDeadline()));
+        CompletableFuture<List<ClaimedItem>> claimed =
+                new ClaimAttempt(context, lease).askServer(Math.min(requests.size(), MAX_CLAIMS), waitMillis);
+        then(claimed.exceptionally(refused -> List.of()), claims -> {
+            requests.removeIf(TakeRequest::isServed);
+            if (claims.isEmpty() && !requests.isEmpty()) {
+                readAndClaim(lease);
+            } else {
+                deliver(claims);
+            }
+        });
+    }
+
+    private void readAndClaim(KeepAliveLease lease) {
+        List<TakeRequest> pending = List.copyOf(requests);
+        then(storage.readClaimable(Math.min(MAX_READ, MAX_CHOICES * pending.size())), items -> {
+            if (items.free().isEmpty()) {
+                pending.forEach(TakeRequest::expireIfLate);
+                await(items);
+            } else {
+                claim(items, lease, pending);
+            }
+        });
+    }
+
+    private long millisToFirstDeadline() {
+        long millis = Long.MAX_VALUE;
+        for (TakeRequest request : requests) {
+            millis = Math.min(millis, request.millisLeft());
+        }
+        return millis;
     }
 
     private void await(ClaimableItems items) {
-        long untilDeadline =
-                requests.stream().mapToLong(TakeRequest::millisLeft).min().orElse(0);
         long untilDue = items.nextDue() - System.currentTimeMillis();
         long poll = MIN_POLL_MILLIS + ThreadLocalRandom.current().nextLong(MIN_POLL_MILLIS);
         watcher.awaitItems(items.revision());
-        readLater(Math.max(1, Math.min(Math.min(untilDeadline, untilDue), poll)));
+        readLater(Math.max(1, Math.min(Math.min(millisToFirstDeadline(), untilDue), poll)));
     }
 
     private void readLater(long millis) {
-        then(wakeUp.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS), event -> readQueue());
+        then(wakeUp.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS), this::readQueue);
     }
 
     private void claim(ClaimableItems items, KeepAliveLease lease, List<TakeRequest> pending) {
         int wanted = Math.min(Math.min(pending.size(), items.share(watcher.isWaiting())), MAX_CLAIMS);
         then(new ClaimAttempt(context, lease).start(items.free(), wanted, choices), claims -> {
             choices = claims.size() == wanted ? Math.max(1, choices - 1) : Math.min(MAX_CHOICES, 2 * choices);
-            claims.forEach(this::deliver);
-            watcher.stop();
-            readQueue();
+            deliver(claims);
         });
+    }
+
+    private void deliver(List<ClaimedItem> claims) {
+        claims.forEach(this::deliver);
+        watcher.stop();
+        readQueue(true);
     }
 
     private void deliver(ClaimedItem item) {
@@ -145,7 +179,7 @@ final class ItemDispatcher {
                 return;
             }
         }
-        item.releaseAsync();
+        item.takeBack();
     }
 
     private <A> void then(CompletableFuture<A> step, Consumer<A> next) {

@@ -20,8 +20,13 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
         return client().kv().async();
     }
 
-    /** Commits an idempotent transaction, and retries it as long as the lease lives. */
+    /** Returns a future for the application, whose callbacks may block. */
+    <T> CompletableFuture<T> dispatch(CompletableFuture<T> step) {
+        return client().dispatcher().dispatch(step);
+    }
+
+    /** Commits an idempotent transaction, and retries it as long as the lease lives. Completes on the network thread. */
     CompletableFuture<RetryResult<TxnResult>> commitWithRetries(KeepAliveLease lease, Txn txn) {
-        return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> kv().commit(txn));
+        return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> kv().send(txn));
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.recipes.queue;
 
+import dev.pharos.wire.internal.QueueFolders;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.HexFormat;
@@ -41,7 +42,7 @@ record QueueKeys(String name) {
 
     /** Items that are waiting or claimed. The values are those of the items. */
     String itemsPrefix() {
-        return name + "/i/";
+        return name + QueueFolders.ITEMS;
     }
 
     String itemKey(String id) {
@@ -56,7 +57,7 @@ record QueueKeys(String name) {
 
     /** Claims, each bound to the lease of the consumer. */
     String claimsPrefix() {
-        return name + "/c/";
+        return name + QueueFolders.CLAIMS;
     }
 
     String claimKey(String id) {
@@ -65,17 +66,22 @@ record QueueKeys(String name) {
 
     /** The version of this key is the number of attempts. */
     String attemptsKey(String id) {
-        return name + "/t/" + id;
+        return name + QueueFolders.ATTEMPTS + id;
     }
 
     /** Delayed items. The values are those of the items. */
     String delayedPrefix() {
-        return name + "/l/";
+        return name + QueueFolders.DELAYED;
     }
 
     /** @param due in milliseconds since 1970 */
     String delayedPrefix(String id, long due) {
         return delayedPrefix() + padded(Math.min(due, MAX_DUE), 14) + "." + id;
+    }
+
+    /** What follows {@link #delayedPrefix()} in the lowest key of an item that isn't due now. */
+    static String firstNotDue() {
+        return padded(System.currentTimeMillis() + 1, 14);
     }
 
     static long dueMillis(String delayedId) {
@@ -116,7 +122,7 @@ record QueueKeys(String name) {
 
     /** Written to cancel an unanswered claim. */
     String cancellationKey(String token) {
-        return name + "/x/" + token;
+        return name + QueueFolders.CANCELLATIONS + token;
     }
 
     /** The version of this key is the number of items that were added to a bounded queue. */

@@ -45,7 +45,7 @@ final class QueueStorage {
                 Get.prefix(keys.itemsPrefix()).keysOnly().limit(claims + max),
                 Get.prefix(keys.delayedPrefix()).keysOnly().limit(1),
                 Get.prefix(keys.idleQueue() + "/").countOnly());
-        return context.kv().commit(request).thenCompose(response -> evaluate(response, max));
+        return context.kv().send(request).thenCompose(response -> evaluate(response, max));
     }
 
     private CompletableFuture<ClaimableItems> evaluate(TxnResult response, int max) {
@@ -77,7 +77,7 @@ final class QueueStorage {
 
     /** Several processes may do this at the same time; each item is moved only once. */
     private CompletableFuture<TxnResult> moveDue() {
-        Bytes firstLater = Bytes.fromUtf8(keys.delayedPrefix("", System.currentTimeMillis() + 1));
+        Bytes firstLater = Bytes.fromUtf8(keys.delayedPrefix() + QueueKeys.firstNotDue());
         KeyRange due = KeyRange.from(Bytes.fromUtf8(keys.delayedPrefix()), firstLater);
         return context.kv().get(Get.range(due).limit(MAX_MOVED)).thenCompose(response -> {
             List<Operation> moves = new ArrayList<>();

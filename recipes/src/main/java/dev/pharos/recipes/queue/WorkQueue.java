@@ -81,12 +81,12 @@ public final class WorkQueue implements AutoCloseable {
      * @throws dev.pharos.client.model.CallFailedException if there is no response as long as the lease lives
      */
     public void add(QueueItem item) {
-        Futures.await(addAsync(item, Duration.ZERO));
+        Futures.await(startAdding(item, Duration.ZERO));
     }
 
     /** Adds an item, and waits for space until the timeout if the queue is full. */
     public void add(QueueItem item, Duration timeout) throws InterruptedException {
-        Futures.awaitInterruptibly(addAsync(item, timeout));
+        Futures.awaitInterruptibly(startAdding(item, timeout));
     }
 
     /**
@@ -94,6 +94,11 @@ public final class WorkQueue implements AutoCloseable {
      * not.
      */
     public CompletableFuture<Void> addAsync(QueueItem item, Duration timeout) {
+        return context.dispatch(startAdding(item, timeout));
+    }
+
+    /** Completes on the network thread. */
+    private CompletableFuture<Void> startAdding(QueueItem item, Duration timeout) {
         return pending(timeout, deadline -> writer.add(item, deadline));
     }
 

@@ -43,10 +43,9 @@ final class HandOverTest implements ClientMetrics {
             long holder = other.kv().put("lock/holder", "").revision();
             Await.until("the stream is open", () -> {
                 client.kv().get("none");
-                return client.awaitTurn("lock", "lock/holder", holder)
-                        .map(CompletableFuture::join)
-                        .isPresent();
+                return client.hasOwnCalls();
             });
+            client.awaitTurn("lock", "lock/holder", holder).join();
             // Calls are counted after their futures are complete.
             Await.until(() -> calls.contains("Turns/AwaitTurn"));
             calls.clear();
@@ -61,7 +60,7 @@ final class HandOverTest implements ClientMetrics {
             waiter.join().close();
 
             Await.until("the release is counted", () -> calls.size() >= 3);
-            assertThat(calls).containsExactlyInAnyOrder("KV/Txn", "Turns/AwaitTurn", "KV/Txn");
+            assertThat(calls).containsExactlyInAnyOrder("KV/Txn", "Turns/AwaitTurn", "KV/DeleteRange");
         }
     }
 }

@@ -71,6 +71,22 @@ final class WorkQueueTest {
     }
 
     @Test
+    void an_item_that_comes_after_a_poll_was_cancelled_keeps_all_its_attempts() throws InterruptedException {
+        for (int round = 0; round < 10; round++) {
+            CompletableFuture<Optional<ClaimedItem>> polling = queue.pollAsync(TIMEOUT);
+            queue.sizes();
+            polling.cancel(false);
+            queue.add("item");
+
+            try (WorkQueue other = WorkQueue.of(session, name)) {
+                ClaimedItem item = other.poll(TIMEOUT).orElseThrow();
+                assertThat(item.attempts()).isEqualTo(1);
+                item.ack();
+            }
+        }
+    }
+
+    @Test
     void items_are_taken_in_order_and_deleted_when_acknowledged() throws InterruptedException {
         List<String> all = IntStream.range(0, 40).mapToObj(Integer::toString).toList();
         all.forEach(queue::add);

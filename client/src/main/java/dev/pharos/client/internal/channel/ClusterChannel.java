@@ -166,16 +166,15 @@ public final class ClusterChannel implements AutoCloseable {
     /** Sends a request. The future can only fail with a {@link CallFailedException}. */
     public <Q, A> CompletableFuture<A> call(RpcRequest<Q, A> request) {
         UnaryCall<Q, A> call = new UnaryCall<>(this, request);
-        activeEndpoint.track(call);
         transportMetrics.recordCall(request.method(), call.answer());
-        call.answer().whenComplete((answer, failure) -> activeEndpoint.untrack(call));
-        if (closed) {
-            call.abort();
-            return call.answer();
-        }
-        sync.ifPresent(MemberSync::start);
         try {
-            call.start();
+            call.track();
+            if (closed) {
+                call.abort();
+            } else {
+                sync.ifPresent(MemberSync::start);
+                call.start();
+            }
         } catch (RejectedExecutionException closedConcurrently) {
             call.abort();
         }
@@ -198,15 +197,15 @@ public final class ClusterChannel implements AutoCloseable {
             LeaderRequirement leaderRequirement,
             Metadata headers) {
         StreamingCall<Q, A> stream = new StreamingCall<>(this, method, listener, leaderRequirement, headers);
-        activeEndpoint.track(stream);
         transportMetrics.streamOpened();
-        if (closed) {
-            stream.abort();
-            return stream;
-        }
-        sync.ifPresent(MemberSync::start);
         try {
-            stream.start();
+            activeEndpoint.track(stream);
+            if (closed) {
+                stream.abort();
+            } else {
+                sync.ifPresent(MemberSync::start);
+                stream.start();
+            }
         } catch (RejectedExecutionException closedConcurrently) {
             stream.abort();
         }

@@ -24,6 +24,9 @@ final class TransportMetrics extends ClientTransportFilter {
     // The ignored future is the last stage of its chain.
     @SuppressWarnings("FutureReturnValueIgnored")
     void recordCall(MethodDescriptor<?, ?> method, CompletableFuture<?> response) {
+        if (metrics == ClientMetrics.NONE) {
+            return;
+        }
         long startNanos = System.nanoTime();
         String name = method.getFullMethodName();
         response.whenComplete((done, failure) -> metrics.recordCall(

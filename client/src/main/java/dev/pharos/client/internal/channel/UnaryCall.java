@@ -20,6 +20,7 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +44,9 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     /** Each change of users or roles outdates all JWTs, and administrators often make several in a row. */
     private static final int MAX_TOKEN_RENEWALS = 5;
 
+    /** A longer timeout gets its timer only when the call turns out to be slow, which few do. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+
     private final ClusterChannel channel;
     private final RpcRequest<Q, A> request;
     private final LeaderRequirement leaderRequirement;
@@ -57,6 +61,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     /** Whether an earlier attempt may have been applied. */
     private volatile boolean mayBeApplied;
 
+    private volatile @Nullable Future<?> deadlineTimer;
     private volatile boolean isStopped;
     private int tokenRenewals;
 
@@ -71,6 +76,21 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         return answer;
     }
 
+    /** Lets the active endpoint move and abort the call, until it has ended. */
+    void track() {
+        answer.whenComplete((done, failure) -> onEnded());
+        channel.activeEndpoint().track(this);
+    }
+
+    private void onEnded() {
+        channel.activeEndpoint().untrack(this);
+        timer.stop();
+        Future<?> armed = deadlineTimer;
+        if (armed != null) {
+            armed.cancel(false);
+        }
+    }
+
     void start() {
         int bytes = request.request() instanceof MessageLite message ? message.getSerializedSize() : 0;
         if (bytes > channel.maxSendBytes()) {
@@ -78,12 +98,21 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             fail(CallFailedException.of(Status.RESOURCE_EXHAUSTED.withDescription(text), Outcome.NOT_APPLIED));
             return;
         }
-        Future<?> deadlineTimer = deadline.runOnExpiration(this::onDeadline, channel.eventLoop());
-        answer.whenComplete((done, failure) -> {
-            deadlineTimer.cancel(false);
-            timer.stop();
-        });
         startAttempt();
+        if (request.timeout().compareTo(SHORT_TIMEOUT) < 0) {
+            channel.eventLoop().execute(this::onStillOpen);
+        }
+    }
+
+    @Override
+    public void onStillOpen() {
+        if (deadlineTimer == null && !answer.isDone()) {
+            Future<?> armed = deadline.runOnExpiration(this::onDeadline, channel.eventLoop());
+            deadlineTimer = armed;
+            if (answer.isDone()) {
+                armed.cancel(false);
+            }
+        }
     }
 
     private void startAttempt() {

@@ -42,6 +42,7 @@ final class StallDetector<M extends MemberConnection> {
 
     void track(TrackedCall<M> call) {
         calls.add(call);
+        scheduleCheck();
     }
 
     void untrack(TrackedCall<M> call) {
@@ -65,6 +66,7 @@ final class StallDetector<M extends MemberConnection> {
         boolean isStallSuspected = false;
         boolean isAnyWaiting = false;
         for (TrackedCall<M> call : calls) {
+            call.onStillOpen();
             isAnyWaiting |= !call.timer().isStopped();
             Object overdueConnection =
                     call.timer().overdueOn(context.nanoClock().getAsLong());

@@ -16,6 +16,9 @@ public interface TrackedCall<M extends MemberConnection> {
      */
     void onActiveEndpointChanged(M active);
 
+    /** Called at each check while the call is open: at least once, unless it ends within a quarter of a second. */
+    default void onStillOpen() {}
+
     /** Fails the call because the client was closed. */
     void abort();
 }

@@ -46,13 +46,13 @@ final class Contender {
     }
 
     /**
-     * Writes the keys, and reads the predecessor in the same transaction. If an earlier attempt has written them, they
+     * Writes the keys, and finds out in the same transaction whether there is a predecessor; if the contender will have to watch it, also which. If an earlier attempt has written them, they
      * are found again. A contender that gives up deletes its keys only after the write has ended, because a write in
      * flight could be applied after the deletion.
      */
     void enter(String value, LongConsumer entered) {
         Txn entry = Txn.when(Compare.absent(keys.key()))
-                .then(queue.getLast())
+                .then(keys.client().hasOwnCalls() ? queue.count() : queue.getLast())
                 .then(keys.puts(value))
                 .otherwise(Get.key(keys.key()));
         CompletableFuture<TxnResult> written = handOver(keys.sendWithRetries(entry, this::isWaiting));
@@ -68,7 +68,7 @@ final class Contender {
             } else if (response.succeeded()) {
                 revision = response.revision();
                 entered.accept(revision);
-                awaitTurn(response.get(0).first());
+                awaitTurn(response.get(0));
             } else {
                 revision = response.get(0).first().orElseThrow().createRevision();
                 entered.accept(revision);
@@ -112,16 +112,21 @@ final class Contender {
     }
 
     /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
-    private void awaitTurn(Optional<KeyValue> predecessor) {
-        Optional<CompletableFuture<?>> turn = predecessor.isPresent() && isWaiting()
-                ? keys.client().awaitTurn(queue.name(), keys.key(), revision)
-                : Optional.empty();
-        if (turn.isEmpty()) {
-            awaitPredecessor(predecessor, revision);
-            return;
+    private void awaitTurn(GetResult older) {
+        if (older.count() == 0) {
+            result.complete(new HeadPosition(keys, revision));
+        } else if (isWaiting() && keys.client().hasOwnCalls()) {
+            awaitTurn(keys.client().awaitTurn(queue.name(), keys.key(), revision));
+        } else if (older.first().isPresent()) {
+            awaitPredecessor(older.first(), revision);
+        } else if (isWaiting()) {
+            checkPosition();
         }
-        result.whenComplete((position, failure) -> turn.get().cancel(false));
-        handOver(turn.get()).whenComplete((response, failure) -> {
+    }
+
+    private void awaitTurn(CompletableFuture<?> turn) {
+        result.whenComplete((position, failure) -> turn.cancel(false));
+        handOver(turn).whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(new HeadPosition(keys, revision));
             } else if (isWaiting()) {

@@ -1,6 +1,7 @@
 package dev.pharos.recipes.internal.contention;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
@@ -16,6 +17,7 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -107,9 +109,9 @@ final class ContenderKeys implements SessionListener {
     }
 
     Operation[] puts(String value) {
-        return keys.stream()
-                .map(key -> Put.of(key, value).withLease(lease.id()))
-                .toArray(Operation[]::new);
+        Operation[] puts = new Operation[keys.size()];
+        Arrays.setAll(puts, index -> Put.of(keys.get(index), value).withLease(lease.id()));
+        return puts;
     }
 
     /** How long the lease certainly lives; zero also after the session was closed. */
@@ -145,7 +147,11 @@ final class ContenderKeys implements SessionListener {
 
     /** Sends once, and completes on the network thread. A failure after the lease's end is reported as its loss. */
     CompletableFuture<TxnResult> send(Txn txn) {
-        return client().kv().async().send(txn).exceptionallyCompose(failure -> {
+        return explainFailure(client().kv().async().send(txn));
+    }
+
+    private <T> CompletableFuture<T> explainFailure(CompletableFuture<T> request) {
+        return request.exceptionallyCompose(failure -> {
             ambiguous = true;
             return CompletableFuture.failedFuture(
                     remaining().isZero() ? lossException() : SessionLostException.causeOf(failure));
@@ -186,21 +192,21 @@ final class ContenderKeys implements SessionListener {
         return released.copy();
     }
 
-    private CompletableFuture<TxnResult> delete() {
-        return sendWithRetries(deletion(), () -> true);
+    private CompletableFuture<?> delete() {
+        return RetryingCall.start(client(), () -> true, () -> explainFailure(sendDeletion()));
     }
 
-    private Txn deletion() {
-        return Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new));
+    private CompletableFuture<?> sendDeletion() {
+        AsyncKv kv = client().kv().async();
+        return keys.size() == 1
+                ? kv.send(Delete.key(key()))
+                : kv.send(Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new)));
     }
 
     /** After an outage, the cluster keeps a lease for up to minutes, and its keys would block all other contenders. */
     private void deleteAfterLoss() {
         long deadline = System.nanoTime() + MAX_OUTAGE.toNanos();
-        RetryingCall.start(
-                client(),
-                () -> System.nanoTime() - deadline < 0,
-                () -> client().kv().async().send(deletion()));
+        RetryingCall.start(client(), () -> System.nanoTime() - deadline < 0, this::sendDeletion);
     }
 
     /**

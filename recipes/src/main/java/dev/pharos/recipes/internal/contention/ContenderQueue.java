@@ -14,6 +14,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -156,10 +157,9 @@ public final class ContenderQueue {
 
     private ContenderKeys newKeys(KeepAliveLease lease) {
         String name = Long.toHexString(lease.id()) + "." + LAST_NUMBER.incrementAndGet();
-        return ContenderKeys.create(
-                session,
-                lease,
-                keyPrefixes.stream().map(keyPrefix -> keyPrefix + name).toList());
+        String[] keys = new String[keyPrefixes.size()];
+        Arrays.setAll(keys, index -> keyPrefixes.get(index) + name);
+        return ContenderKeys.create(session, lease, List.of(keys));
     }
 
     /** The first contender. */
@@ -206,6 +206,10 @@ public final class ContenderQueue {
     /** The prefix without its slash. */
     String name() {
         return waitPrefix.substring(0, waitPrefix.length() - 1);
+    }
+
+    Get count() {
+        return Get.prefix(waitPrefix).countOnly();
     }
 
     /** Reads the last contender. */

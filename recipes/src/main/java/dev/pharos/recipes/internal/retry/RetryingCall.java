@@ -8,7 +8,6 @@ import dev.pharos.wire.internal.CompletionCause;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -28,7 +27,7 @@ public final class RetryingCall<A> {
      */
     public record RetryResult<A>(A value, boolean ambiguous) {}
 
-    private final Executor executor;
+    private final Client client;
     private final BooleanSupplier mayRetry;
     private final Supplier<CompletableFuture<A>> request;
     private final CompletableFuture<RetryResult<A>> result = new CompletableFuture<>();
@@ -40,7 +39,7 @@ public final class RetryingCall<A> {
     private boolean ambiguous;
 
     private RetryingCall(Client client, BooleanSupplier mayRetry, Supplier<CompletableFuture<A>> request) {
-        this.executor = client.dispatcher().serialExecutor();
+        this.client = client;
         this.mayRetry = mayRetry;
         this.request = request;
     }
@@ -81,7 +80,7 @@ public final class RetryingCall<A> {
     private void handleFailure(Throwable cause) {
         ambiguous |= cause instanceof CallOutcomeUnknownException;
         if (cause instanceof CallFailedException call && call.isTransient() && mayRetry.getAsBoolean()) {
-            backoff.after(call).thenRunAsync(this::ask, executor);
+            backoff.after(call).thenRunAsync(this::ask, client.dispatcher().serialExecutor());
         } else {
             result.completeExceptionally(ambiguous ? toUnknownOutcome(cause) : cause);
         }
