@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
+      <artifactId>pharos-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
       <artifactId>pharos-wire</artifactId>
     </dependency>
     <dependency>
