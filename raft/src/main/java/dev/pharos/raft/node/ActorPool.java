@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread that has finished a turn goes on with the actor that it has given work to. So one thread takes a lone
  * proposal through the loop, the log, the loop again and the state machine, where waking another one for each step
  * would cost more than the steps. There are as many threads as actors, so an actor that blocks holds up no other one:
- * work from outside the pool, such as a tick, always wakes a thread.
+ * work from outside the pool, such as a tick, wakes a thread for each actor that has something to do.
  */
 final class ActorPool {
     /** Large enough for state machines that apply nested commands recursively. Only the used part takes memory. */
@@ -39,19 +39,34 @@ final class ActorPool {
         this.onFailure = onFailure;
         for (Slot slot : slots) {
             workers.add(new Worker("raft-worker-" + (workers.size() + 1) + suffix));
-            slot.actor.mailbox().setBell(() -> ring(slot));
+            slot.actor.mailbox().setBell(this::ring);
         }
         idle.addAll(workers);
     }
 
     void start() {
         workers.forEach(Thread::start);
-        slots.forEach(this::wake);
+        wakeAll();
     }
 
-    private void ring(Slot slot) {
+    private void ring() {
         if (currentWorker() == null) {
-            wake(slot);
+            wakeAll();
+        }
+    }
+
+    /** Starts the work that the calling actor has given to others, because its own turn may last a while yet. */
+    static void shareWork() {
+        if (Thread.currentThread() instanceof Worker worker) {
+            worker.pool().wakeAll();
+        }
+    }
+
+    private void wakeAll() {
+        for (Slot slot : slots) {
+            if (slot.actor.mailbox().needsConsumer()) {
+                wake(slot);
+            }
         }
     }
 
@@ -85,7 +100,7 @@ final class ActorPool {
                 return;
             }
         }
-        slots.forEach(this::wake);
+        wakeAll();
     }
 
     /** Lets all actors end once they have done their remaining work. */

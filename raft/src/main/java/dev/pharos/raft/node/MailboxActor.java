@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An actor: it receives work through a mailbox and processes it in batches, one turn at a time. An {@link ActorPool} runs it; simulations call it directly.
+ * An actor: it receives work through a mailbox and processes it in batches, one turn at a time. An
+ * {@link ActorPool} runs it; simulations call it directly.
  */
 abstract class MailboxActor<T> {
     private final Mailbox<T> mailbox;

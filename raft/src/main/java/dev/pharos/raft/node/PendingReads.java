@@ -132,6 +132,8 @@ final class PendingReads {
         while (!granted.isEmpty() && granted.peek().index() <= index) {
             Granted ready = granted.remove();
             grantedReads -= ready.reads().size();
+            // The callers may read at once, on this thread.
+            ActorPool.shareWork();
             ready.reads().forEach(read -> read.future().complete(ready.index()));
         }
     }

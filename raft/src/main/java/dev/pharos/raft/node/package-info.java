@@ -12,8 +12,8 @@
  *  RaftLoop ---> LogReader ---> [mailbox] (entries for a lagging member)
  * </pre>
  *
- * <p>An actor processes the work in its mailbox and returns. Any thread may run it: in a running member, one of the four threads of an
- * {@link dev.pharos.raft.node.ActorPool}, and in a simulation it is a scheduler.
+ * <p>An actor processes the work in its mailbox and returns. Any thread may run it: in a running member, one of the
+ * four threads of an {@link dev.pharos.raft.node.ActorPool}, and in a simulation a scheduler.
  *
  * <p>Threads: {@code raft-worker-N}. The loop owns the core, the writer the log and the applier the state machine; the
  * reader reads earlier entries from disk. Snapshots are saved and loaded on an executor.

@@ -87,23 +87,30 @@ class ActorPoolTest {
     }
 
     @Test
-    void work_from_outside_also_brings_out_what_a_blocked_actor_has_left() {
-        List<String> order = new CopyOnWriteArrayList<>();
-        CompletableFuture<Void> left = new CompletableFuture<>();
-        CompletableFuture<Void> end = new CompletableFuture<>();
-        second.run(() -> {
-            first.run(() -> order.add("confirmation"));
-            left.complete(null);
-            end.join();
-        });
-        left.join();
+    void work_from_outside_also_starts_what_a_blocked_actor_has_given_to_another() {
+        CompletableFuture<Void> given = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
         first.run(() -> {
-            order.add("tick");
-            end.complete(null);
+            second.run(() -> done.complete(null));
+            given.complete(null);
+            done.join();
+        });
+        given.join();
+        first.run(() -> {});
+
+        done.join();
+    }
+
+    @Test
+    void an_actor_can_start_the_work_of_others_before_its_turn_ends() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        first.run(() -> {
+            second.run(() -> done.complete(null));
+            ActorPool.shareWork();
+            done.join();
         });
 
-        end.join();
-        assertThat(order).containsExactly("confirmation", "tick");
+        done.join();
     }
 
     @Test

@@ -100,7 +100,6 @@ final class LiveGroup implements AutoCloseable {
                 .options(raftOptions)
                 .options(options)
                 .founding(founding)
-                // Every other member writes in its raft loop if the disk is fast.
                 .tickInterval(TICK)
                 .observer(observer.of(member))
                 .start();
