@@ -179,9 +179,13 @@ public final class Client implements AutoCloseable {
      * @hidden
      */
     @Internal
-    public CompletableFuture<ClaimResponse> claim(String queue, ClaimRequest.Builder request) {
-        request.setName(namespace.addPrefix(Bytes.fromUtf8(queue)).toByteString());
-        return channel.call(RpcRequest.nonIdempotent(QueuesGrpc.getClaimMethod(), request.build(), timeout));
+    public CompletableFuture<ClaimResponse> claim(ClaimRequest request) {
+        ClaimRequest prefixed = request.toBuilder()
+                .setName(namespace
+                        .addPrefix(Bytes.fromByteString(request.getName()))
+                        .toByteString())
+                .build();
+        return channel.call(RpcRequest.nonIdempotent(QueuesGrpc.getClaimMethod(), prefixed, timeout));
     }
 
     /**

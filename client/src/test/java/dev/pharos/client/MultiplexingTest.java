@@ -45,12 +45,8 @@ final class MultiplexingTest {
 
     private Client connect(ClientBuilder builder) {
         Client client = builder.endpoints(List.of(proxy.endpoint())).build();
-        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && hasStream(client));
+        Await.until("the stream is open", () -> client.kv().get("none").isEmpty() && client.hasOwnCalls());
         return client;
-    }
-
-    private static boolean hasStream(Client client) {
-        return client.hasOwnCalls();
     }
 
     @Test
@@ -64,7 +60,7 @@ final class MultiplexingTest {
 
             assertThatThrownBy(put::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
             assertThat(client.kv().get("once").orElseThrow().version()).isEqualTo(1);
-            Await.until("another stream is open", () -> client.kv().get("none").isEmpty() && hasStream(client));
+            Await.until("another stream is open", () -> client.kv().get("none").isEmpty() && client.hasOwnCalls());
         }
     }
 
@@ -99,7 +95,8 @@ final class MultiplexingTest {
             assertThatThrownBy(() -> limited.kv().commit(read))
                     .isInstanceOf(CallOutcomeUnknownException.class)
                     .hasMessageContaining("100000");
-            assertThat(limited.kv().get("none").isEmpty() && hasStream(limited)).isTrue();
+            assertThat(limited.kv().get("none").isEmpty() && limited.hasOwnCalls())
+                    .isTrue();
         }
     }
 
@@ -120,6 +117,19 @@ final class MultiplexingTest {
     }
 
     @Test
+    void a_long_timeout_ends_a_call_although_its_timer_is_set_late() {
+        try (Client client = connect(Client.builder())) {
+            proxy.dropResponses();
+
+            assertThatThrownBy(
+                            () -> client.kv().withTimeout(Duration.ofSeconds(1)).put("key", ""))
+                    .isInstanceOfSatisfying(
+                            CallOutcomeUnknownException.class,
+                            late -> assertThat(late.isTimeout()).isTrue());
+        }
+    }
+
+    @Test
     void the_stream_can_be_turned_off() {
         try (Client client = Client.builder()
                 .endpoints(List.of(proxy.endpoint()))
@@ -128,7 +138,7 @@ final class MultiplexingTest {
             for (int call = 0; call < 20; call++) {
                 client.kv().get("none");
             }
-            assertThat(hasStream(client)).isFalse();
+            assertThat(client.hasOwnCalls()).isFalse();
         }
     }
 
@@ -147,7 +157,7 @@ final class MultiplexingTest {
                 }
                 return count;
             });
-            Await.until(() -> client.kv().get("counted").isPresent() && hasStream(client));
+            Await.until(() -> client.kv().get("counted").isPresent() && client.hasOwnCalls());
             cluster.member(0).stop();
             cluster.member(0).start();
             isRestarted.set(true);

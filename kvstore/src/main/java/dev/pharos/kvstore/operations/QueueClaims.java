@@ -30,7 +30,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses and claims the items of work queues for their consumers, see {@code pharospb.Queues}. Thread-safe.
@@ -47,7 +46,7 @@ public final class QueueClaims {
     /** These bound the work of one call on its event loop. */
     private static final int MAX_SKIPPED_ITEMS = 256;
 
-    private static final int MAX_LOOKS = 8;
+    private static final int MAX_LOOKS = 3;
     private static final int MAX_ID_BYTES = 64;
 
     /** A response of this size needs no memory from a budget, so it can't be refused after the items are claimed. */
@@ -78,7 +77,9 @@ public final class QueueClaims {
             Event event = batch.events().get(index);
             Set<Call> calls = event.kind() == Event.Kind.PUT ? waiting.get(folderOf(event.key())) : null;
             if (calls != null) {
-                calls.iterator().next().wakeAndLook();
+                Call first = calls.iterator().next();
+                remove(first);
+                first.after(CompletableFuture.completedFuture(true), first::respondEmpty);
             }
         }
     }
@@ -91,18 +92,15 @@ public final class QueueClaims {
         return key.slice(0, end);
     }
 
-    private synchronized void sleep(Call call) {
+    private synchronized void add(Call call) {
         waiting.computeIfAbsent(call.items.key(), none -> new LinkedHashSet<>()).add(call);
     }
 
-    /** Returns whether the call was waiting. The caller must then go on with it. */
-    private synchronized boolean tryWake(Call call) {
+    private synchronized void remove(Call call) {
         Set<Call> calls = waiting.get(call.items.key());
-        boolean wasWaiting = calls != null && calls.remove(call);
-        if (wasWaiting && calls.isEmpty()) {
+        if (calls != null && calls.remove(call) && calls.isEmpty()) {
             waiting.remove(call.items.key());
         }
-        return wasWaiting;
     }
 
     /** Owned by its event loop. */
@@ -112,12 +110,8 @@ public final class QueueClaims {
         private final ScheduledExecutorService loop;
         private final Bytes name;
         private final KeyRange items;
-        private final long deadline;
         private final CompletableFuture<ClaimResponse> response = new CompletableFuture<>();
         private int looks;
-
-        /** Null until the call waits for the first time. */
-        private @Nullable Future<?> timer;
 
         Call(KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
             this.kv = kv;
@@ -125,8 +119,6 @@ public final class QueueClaims {
             this.loop = loop;
             this.name = Bytes.fromByteString(request.getName());
             this.items = KeyRange.prefix(key(QueueFolders.ITEMS, Bytes.EMPTY));
-            long millis = Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS);
-            this.deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         }
 
         private Bytes key(String folder, Bytes id) {
@@ -147,22 +139,14 @@ public final class QueueClaims {
         void look() {
             ReadView view = kv.view();
             List<IndexEntry> taken = new ArrayList<>();
-            boolean mayWait = looks++ < MAX_LOOKS && !isCancelled(view) && !hasDueItems(view) && choose(view, taken);
+            boolean isAtEnd = looks++ < MAX_LOOKS && !response.isDone() && !hasDueItems(view) && choose(view, taken);
             if (!taken.isEmpty()) {
                 commit(taken);
-            } else if (mayWait && deadline - System.nanoTime() > 0) {
+            } else if (isAtEnd && request.getWaitMillis() != 0) {
                 awaitItem(view);
             } else {
-                respond(view.revision(), List.of());
+                respondEmpty(false);
             }
-        }
-
-        private boolean isCancelled(ReadView view) {
-            return response.isDone() || exists(view, cancellation());
-        }
-
-        private Bytes cancellation() {
-            return key(QueueFolders.CANCELLATIONS, Bytes.fromByteString(request.getToken()));
         }
 
         private boolean hasDueItems(ReadView view) {
@@ -183,10 +167,9 @@ public final class QueueClaims {
                     return false;
                 }
                 Bytes key = item.key();
-                if (chosen.contains(key) || exists(view, key(QueueFolders.CLAIMS, idOf(key)))) {
+                if (chosen.contains(key) || isClaimed(view, key)) {
                     skipped++;
-                } else if (bytes + item.pairBytes() > MAX_PAIR_BYTES
-                        || (timer != null && exists(view, key(QueueFolders.ATTEMPTS, idOf(key))))) {
+                } else if (bytes + item.pairBytes() > MAX_PAIR_BYTES) {
                     return false;
                 } else if (chosen.add(key)) {
                     bytes += item.pairBytes();
@@ -196,38 +179,42 @@ public final class QueueClaims {
             return true;
         }
 
+        private boolean isClaimed(ReadView view, Bytes itemKey) {
+            IndexEntry claim = view.entry(key(QueueFolders.CLAIMS, idOf(itemKey)));
+            return claim != null && claim.isLive();
+        }
+
         private void awaitItem(ReadView seen) {
-            if (timer == null) {
-                Future<?> end = loop.schedule(this::wakeAndLook, deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                response.whenComplete((ended, failure) -> {
-                    end.cancel(false);
-                    tryWake(this);
-                });
-                timer = end;
-            }
-            sleep(this);
+            long millis = Math.min(Integer.toUnsignedLong(request.getWaitMillis()), MAX_WAIT_MILLIS);
+            Future<?> timer = loop.schedule(() -> respondEmpty(false), millis, TimeUnit.MILLISECONDS);
+            add(this);
+            response.whenComplete((ended, failure) -> {
+                timer.cancel(false);
+                remove(this);
+            });
             // An item that has come since the look has woken nobody.
             if (kv.member().store().view().count(items) > seen.count(items)) {
-                wakeAndLook();
+                respondEmpty(true);
             }
         }
 
-        /** Any thread. */
-        void wakeAndLook() {
-            if (tryWake(this)) {
-                after(CompletableFuture.completedFuture(true), woken -> look());
-            }
+        void respondEmpty(boolean hasNewItem) {
+            response.complete(ClaimResponse.newBuilder()
+                    .setHeader(kv.member().header(kv.member().store().revision()))
+                    .setAskAgain(hasNewItem)
+                    .build());
         }
 
         private void commit(List<IndexEntry> taken) {
-            TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasModRevision(cancellation(), 0));
+            Bytes cancellation = key(QueueFolders.CANCELLATIONS, Bytes.fromByteString(request.getToken()));
+            TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasModRevision(cancellation, 0));
             taken.forEach(item -> addClaim(txn, item));
             CompletionStage<TxnResponse> committed = CompletableFuture.completedFuture(txn.build())
                     .thenCompose(kv::txn)
                     .whenComplete((result, failure) -> taken.forEach(item -> chosen.remove(item.key())));
             after(committed, result -> {
                 if (result.getSucceeded()) {
-                    respond(result.getHeader().getRevision(), claimsOf(result));
+                    response.complete(responseOf(result));
                 } else {
                     look();
                 }
@@ -250,34 +237,22 @@ public final class QueueClaims {
                     .setLease(request.getLease());
         }
 
-        private List<ItemClaim> claimsOf(TxnResponse result) {
-            List<ItemClaim> claims = new ArrayList<>();
+        private ClaimResponse responseOf(TxnResponse result) {
+            ClaimResponse.Builder claims = ClaimResponse.newBuilder().setHeader(result.getHeader());
             for (int first = 0; first < result.getResponsesCount(); first += 3) {
                 var item = result.getResponses(first).getResponseRange().getKvs(0);
                 long earlier = result.getResponses(first + 1)
                         .getResponsePut()
                         .getPrevKv()
                         .getVersion();
-                claims.add(ItemClaim.newBuilder()
+                claims.addClaims(ItemClaim.newBuilder()
                         .setId(item.getKey().substring(items.key().length()))
                         .setValue(item.getValue())
                         .setAttempts(earlier + 1)
                         .build());
             }
-            return claims;
+            return claims.build();
         }
-
-        private void respond(long revision, List<ItemClaim> claims) {
-            response.complete(ClaimResponse.newBuilder()
-                    .setHeader(kv.member().header(revision))
-                    .addAllClaims(claims)
-                    .build());
-        }
-    }
-
-    private static boolean exists(ReadView view, Bytes key) {
-        IndexEntry entry = view.entry(key);
-        return entry != null && entry.isLive();
     }
 
     private static Compare hasModRevision(Bytes key, long revision) {

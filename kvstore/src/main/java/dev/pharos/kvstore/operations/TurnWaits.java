@@ -34,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * The apply thread hands a lock over itself, as far as that is quick, and leaves the rest to the waits' workers.
  */
 public final class TurnWaits implements ChangeBatchListener {
-    /** A look reads the whole queue from the index. */
+    /** A look reads the whole queue from the index, and may copy each key. */
     private static final int MAX_KEYS_OF_QUICK_LOOK = 256;
+
+    private static final int MAX_BYTES_OF_QUICK_LOOK = 64 * 1024;
 
     /** One change may wake any number of waits. */
     private static final int MAX_QUICK_LOOKS_PER_BATCH = 16;
@@ -53,13 +55,14 @@ public final class TurnWaits implements ChangeBatchListener {
     /**
      * Waits for a contender's turn; cancel the future to give up. It doesn't check permissions.
      *
+     * @param freshness of the read that shows the key as the oldest
      * @param worker runs what would hold up the apply thread or an event loop
      * @return the revision at which the key was the oldest; fails with LOCK_SESSION_EXPIRED if the key is deleted
      */
     public CompletableFuture<Long> await(KvOperations kv, Contender contender, Freshness freshness, Executor worker) {
         Wait wait = new Wait(kv, contender, freshness, worker);
         CompletableFuture<?> unused = wait.turn.whenComplete((revision, failure) -> tryWake(wait));
-        wait.check(freshness);
+        wait.guarded(wait::check);
         return wait.turn;
     }
 
@@ -68,16 +71,16 @@ public final class TurnWaits implements ChangeBatchListener {
         int looks = 0;
         for (Wait wait : wake(batch.events())) {
             if (looks++ < MAX_QUICK_LOOKS_PER_BATCH) {
-                wait.check(wait.freshness);
+                wait.guarded(wait::check);
             } else {
-                wait.onWorker(() -> wait.check(wait.freshness));
+                wait.onWorker(wait::check);
             }
         }
     }
 
     @Override
     public void restored(long revision) {
-        wakeAll().forEach(wait -> wait.onWorker(() -> wait.check(wait.freshness)));
+        wakeAll().forEach(wait -> wait.onWorker(wait::check));
     }
 
     /** Ends all waits with STOPPED, also later ones. */
@@ -148,36 +151,59 @@ public final class TurnWaits implements ChangeBatchListener {
             this.worker = worker;
         }
 
-        void check(Freshness wanted) {
-            CompletableFuture<?> unused = kv.awaitFreshness(wanted).whenComplete((fresh, failure) -> {
-                if (failure != null) {
-                    turn.completeExceptionally(CompletionCause.of(failure));
-                    return;
-                }
-                ReadView view = kv.view();
-                if (view.count(contender.queue()) <= MAX_KEYS_OF_QUICK_LOOK) {
-                    look(view, wanted);
-                } else {
-                    onWorker(() -> look(kv.view(), wanted));
-                }
-            });
+        /** A wait that neither sleeps nor ends would block its lock. */
+        void guarded(Runnable step) {
+            try {
+                step.run();
+            } catch (RuntimeException failure) {
+                turn.completeExceptionally(failure);
+            }
+        }
+
+        void check() {
+            ReadView view = kv.view();
+            KeyRange queue = contender.queue();
+            if (view.count(queue) <= MAX_KEYS_OF_QUICK_LOOK
+                    && view.pairBytes(queue, 0)
+                                    + queue.key().length()
+                                    + contender.key().length()
+                            <= MAX_BYTES_OF_QUICK_LOOK) {
+                look(view, Freshness.SERIALIZABLE);
+            } else {
+                onWorker(() -> look(kv.view(), Freshness.SERIALIZABLE));
+            }
         }
 
         private void look(ReadView view, Freshness read) {
             IndexEntry own = view.entry(contender.key());
             if (view.revision() < contender.createRevision() && read == Freshness.SERIALIZABLE) {
                 // The key was written through another member, and this one lags.
-                check(Freshness.LINEARIZABLE);
-            } else if (own == null || !own.isLive() || own.createRevision() != contender.createRevision()) {
-                fail(EtcdError.LOCK_SESSION_EXPIRED);
-            } else {
-                IndexEntry predecessor = predecessor(view);
-                if (predecessor == null) {
-                    turn.complete(view.revision());
-                } else {
-                    sleepOn(own, predecessor);
-                }
+                lookWhenCurrent();
+                return;
             }
+            if (own == null || !own.isLive() || own.createRevision() != contender.createRevision()) {
+                fail(EtcdError.LOCK_SESSION_EXPIRED);
+                return;
+            }
+            IndexEntry predecessor = predecessor(view);
+            if (predecessor != null) {
+                sleepOn(own, predecessor);
+            } else if (freshness == Freshness.LINEARIZABLE && read != freshness) {
+                lookWhenCurrent();
+            } else {
+                turn.complete(view.revision());
+            }
+        }
+
+        private void lookWhenCurrent() {
+            CompletableFuture<?> unused = kv.awaitFreshness(Freshness.LINEARIZABLE)
+                    .whenComplete((fresh, failure) -> {
+                        if (failure == null) {
+                            onWorker(() -> look(kv.view(), Freshness.LINEARIZABLE));
+                        } else {
+                            turn.completeExceptionally(CompletionCause.of(failure));
+                        }
+                    });
         }
 
         private @Nullable IndexEntry predecessor(ReadView view) {
@@ -199,7 +225,7 @@ public final class TurnWaits implements ChangeBatchListener {
             if (isStopped) {
                 fail(EtcdError.STOPPED);
             } else if ((hasChanged(own, now) || hasChanged(predecessor, now)) && tryWake(this)) {
-                onWorker(() -> check(freshness));
+                onWorker(this::check);
             }
         }
 
@@ -213,7 +239,7 @@ public final class TurnWaits implements ChangeBatchListener {
                 return;
             }
             try {
-                worker.execute(step);
+                worker.execute(() -> guarded(step));
             } catch (RejectedExecutionException busyOrStopped) {
                 if (isStopped) {
                     fail(EtcdError.STOPPED);

@@ -24,12 +24,12 @@ record QueuedAcquisition(ContenderQueue queue, String lock, String relation) imp
         if (owner(call.thread()).filter(HeldLocks::isHeld).isPresent()) {
             return tryReenter(call);
         }
-        return TimedFutures.map(
+        return TimedFutures.compose(
                 call.owner().isPresent()
                         ? queue.enterAndWake(HolderDescription.now(), call::setCreateRevision)
                         : queue.enter(HolderDescription.now(), call::setCreateRevision),
-                position -> newHandle(position, call),
-                HeadPosition::release);
+                position -> CompletableFuture.completedFuture(newHandle(position, call)),
+                LockHandle::closeAsync);
     }
 
     /** The thread may still get the lock, for instance as another reader. */

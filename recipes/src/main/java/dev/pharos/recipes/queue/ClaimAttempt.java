@@ -57,23 +57,38 @@ final class ClaimAttempt {
                         .toList())
                 .toList();
         Operation[] claims = alternatives.stream().map(this::claimOneOf).toArray(Operation[]::new);
-        return cancelIfUnknown(context.kv()
-                .send(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
-                .thenApply(result -> claimed(alternatives, result)));
+        return cancelIfUnknown(
+                context.kv()
+                        .send(Txn.when(Compare.absent(keys.cancellationKey(token)))
+                                .then(claims))
+                        .thenApply(result -> claimed(alternatives, result)),
+                List.of());
     }
 
     /**
-     * Lets a Pharos server choose the items. Completes with none if there are none, or if the server leaves them to
-     * {@link #start}.
+     * What a server has claimed.
+     *
+     * @param hasNewItem whether an item has come while it waited; without that or a claim, {@link #start} must look
      */
-    CompletableFuture<List<ClaimedItem>> askServer(int count, long waitMillis) {
-        ClaimRequest.Builder request = ClaimRequest.newBuilder()
+    record Answer(List<ClaimedItem> claims, boolean hasNewItem) {
+        static final Answer NONE = new Answer(List.of(), false);
+    }
+
+    /** Lets a Pharos server choose the items, or wait for one. */
+    CompletableFuture<Answer> askServer(int count, long waitMillis) {
+        ClaimRequest request = ClaimRequest.newBuilder()
+                .setName(ByteString.copyFromUtf8(keys.name()))
                 .setCount(count)
                 .setLease(lease.id())
                 .setToken(ByteString.copyFromUtf8(token))
                 .setFirstNotDue(ByteString.copyFromUtf8(QueueKeys.firstNotDue()))
-                .setWaitMillis((int) waitMillis);
-        return cancelIfUnknown(context.client().claim(keys.name(), request).thenApply(this::claimed));
+                .setWaitMillis((int) waitMillis)
+                .build();
+        return cancelIfUnknown(
+                context.client()
+                        .claim(request)
+                        .thenApply(response -> new Answer(claimed(response), response.getAskAgain())),
+                Answer.NONE);
     }
 
     private List<ClaimedItem> claimed(ClaimResponse response) {
@@ -89,10 +104,10 @@ final class ClaimAttempt {
         return claims;
     }
 
-    private CompletableFuture<List<ClaimedItem>> cancelIfUnknown(CompletableFuture<List<ClaimedItem>> attempt) {
+    private <T> CompletableFuture<T> cancelIfUnknown(CompletableFuture<T> attempt, T nothing) {
         return attempt.exceptionallyCompose(
                 failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
-                        ? cancel().handle((ignored, cancelFailure) -> List.of())
+                        ? cancel().handle((ignored, cancelFailure) -> nothing)
                         : CompletableFuture.failedFuture(failure));
     }
 

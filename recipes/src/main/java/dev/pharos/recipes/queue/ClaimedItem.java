@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * An item that was taken from a {@link WorkQueue}. It belongs to this consumer until it is acknowledged or released, or
@@ -37,7 +38,7 @@ public final class ClaimedItem implements AutoCloseable {
     private volatile boolean ended;
 
     /** Completes when the claim times out; cancelled if it ends before that. */
-    private CompletableFuture<Void> timeout = new CompletableFuture<>();
+    private final AtomicReference<CompletableFuture<Void>> timeout = new AtomicReference<>(new CompletableFuture<>());
 
     /**
      * The item and its claim.
@@ -80,12 +81,12 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /** Restarts the claim timeout with this duration. */
-    public synchronized void extendTimeout(Duration time) {
-        timeout.cancel(false);
+    public void extendTimeout(Duration time) {
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        timeout.getAndSet(next).cancel(false);
+        // If the claim ends after this check, it cancels the new timeout.
         if (!ended && time.compareTo(QueueOptions.FOREVER) < 0) {
-            timeout = new CompletableFuture<>();
-            timeout.completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS);
-            timeout.thenRun(this::releaseAsync);
+            next.completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::releaseAsync);
         }
     }
 
@@ -176,15 +177,6 @@ public final class ClaimedItem implements AutoCloseable {
         return retryAfterAsync(context.options().retryDelay().multipliedBy(1L << doublings));
     }
 
-    /** Releases an item that no consumer has seen. A first attempt doesn't count then; the number can't be lowered. */
-    void takeBack() {
-        if (details.attempts() == 1) {
-            releaseWith(Delete.key(keys.attemptsKey(details.id())));
-        } else {
-            releaseWith();
-        }
-    }
-
     boolean isEnded() {
         return ended;
     }
@@ -227,9 +219,9 @@ public final class ClaimedItem implements AutoCloseable {
         });
     }
 
-    private synchronized void setEnded() {
+    private void setEnded() {
         ended = true;
-        timeout.cancel(false);
+        timeout.get().cancel(false);
     }
 
     /** Releases the item, without waiting, unless the claim has ended. Idempotent. */

@@ -101,24 +101,31 @@ final class ItemDispatcher {
         CompletableFuture<KeepAliveLease> lease = context.session().leaseAsync();
         if (!lease.isDone()) {
             handleFailure(context.session().noLeaseException());
-        } else if (expectsItems && context.client().hasOwnCalls()) {
+        } else if (expectsItems && !mustShare() && context.client().hasOwnCalls()) {
             then(lease, this::askServer);
         } else {
             then(lease, this::readAndClaim);
         }
     }
 
+    /** The server would give a whole burst of items to the first of the idle processes. */
+    private boolean mustShare() {
+        return watcher.isWaiting() && requests.size() > 1;
+    }
+
     /** Whatever the server doesn't do, or refuses, the ordinary requests do, or they say what is wrong. */
     private void askServer(KeepAliveLease lease) {
         long waitMillis = Math.max(0, Math.min(SERVER_WAIT_MILLIS, millisToFirstDeadline()));
-        CompletableFuture<List<ClaimedItem>> claimed =
+        CompletableFuture<ClaimAttempt.Answer> asked =
                 new ClaimAttempt(context, lease).askServer(Math.min(requests.size(), MAX_CLAIMS), waitMillis);
-        then(claimed.exceptionally(refused -> List.of()), claims -> {
+        then(asked.exceptionally(refused -> ClaimAttempt.Answer.NONE), answer -> {
             requests.removeIf(TakeRequest::isServed);
-            if (claims.isEmpty() && !requests.isEmpty()) {
-                readAndClaim(lease);
+            if (!answer.claims().isEmpty()) {
+                deliver(answer.claims());
+            } else if (answer.hasNewItem() || requests.isEmpty()) {
+                readQueue(true);
             } else {
-                deliver(claims);
+                readAndClaim(lease);
             }
         });
     }
@@ -179,7 +186,7 @@ final class ItemDispatcher {
                 return;
             }
         }
-        item.takeBack();
+        item.releaseAsync();
     }
 
     private <A> void then(CompletableFuture<A> step, Consumer<A> next) {

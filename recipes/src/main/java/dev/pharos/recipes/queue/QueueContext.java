@@ -25,7 +25,7 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
         return client().dispatcher().dispatch(step);
     }
 
-    /** Commits an idempotent transaction, and retries it as long as the lease lives. Completes on the network thread. */
+    /** Commits an idempotent transaction, and retries it while the lease lives. Completes on the network thread. */
     CompletableFuture<RetryResult<TxnResult>> commitWithRetries(KeepAliveLease lease, Txn txn) {
         return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> kv().send(txn));
     }

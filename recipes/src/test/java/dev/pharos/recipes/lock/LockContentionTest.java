@@ -51,7 +51,7 @@ final class LockContentionTest {
 
             ServerMetrics after = ServerMetrics.of(cluster);
             assertThat(after.events() - before.events()).isEqualTo(OTHERS);
-            assertThat(after.transactions() - before.transactions()).isEqualTo(OTHERS + OTHERS + 1);
+            assertThat(after.transactions() - before.transactions()).isEqualTo(OTHERS);
             assertThat(order).hasSize(OTHERS).isSorted();
             assertThat(keys.list()).isEmpty();
         }

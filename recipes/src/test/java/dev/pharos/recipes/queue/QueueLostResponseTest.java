@@ -10,6 +10,7 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,7 +112,8 @@ final class QueueLostResponseTest {
 
     @Test
     void a_claim_whose_response_was_lost_is_released() throws Exception {
-        queue.add("a");
+        // The server leaves such a long item to the client's own transaction.
+        queue.add("a".repeat(5000));
         CompletableFuture<Void> claim = awaitEvent("q/c/", WatchEvent::isPut);
         CompletableFuture<Void> release = awaitEvent("q/c/", WatchEvent::isDelete);
         proxy.dropResponsesAfter("q/t/");
@@ -119,6 +121,20 @@ final class QueueLostResponseTest {
         claim.join();
         proxy.heal();
         release.join();
+        assertThat(polled.join().orElseThrow().attempts()).isEqualTo(2);
+        assertThat(queue.sizes()).isEqualTo(new QueueSizes(0, 1, 0, 0));
+    }
+
+    @Test
+    void a_claim_by_the_server_whose_response_was_lost_is_released() throws Exception {
+        Await.until(() -> faultyClient.kv().get("none").isEmpty() && faultyClient.hasOwnCalls());
+        queue.add("a");
+        CompletableFuture<Void> claim = awaitEvent("q/c/", WatchEvent::isPut);
+        proxy.dropResponsesAfter("Queues/Claim");
+        CompletableFuture<Optional<ClaimedItem>> polled = faultyQueue.pollAsync(TIMEOUT);
+        claim.join();
+        proxy.heal();
+
         assertThat(polled.join().orElseThrow().attempts()).isEqualTo(2);
         assertThat(queue.sizes()).isEqualTo(new QueueSizes(0, 1, 0, 0));
     }

@@ -71,19 +71,22 @@ final class WorkQueueTest {
     }
 
     @Test
-    void an_item_that_comes_after_a_poll_was_cancelled_keeps_all_its_attempts() throws InterruptedException {
-        for (int round = 0; round < 10; round++) {
-            CompletableFuture<Optional<ClaimedItem>> polling = queue.pollAsync(TIMEOUT);
-            queue.sizes();
-            polling.cancel(false);
-            queue.add("item");
+    void callbacks_of_additions_and_acknowledgements_may_wait_for_further_calls() throws InterruptedException {
+        queue.addAsync(QueueItem.of("a"), Duration.ZERO)
+                .thenRun(() -> queue.add("b"))
+                .join();
+        queue.poll(TIMEOUT)
+                .orElseThrow()
+                .ackAsync()
+                .thenRun(() -> queue.add("c"))
+                .join();
+        queue.poll(TIMEOUT)
+                .orElseThrow()
+                .releaseAsync()
+                .thenRun(() -> queue.add("d"))
+                .join();
 
-            try (WorkQueue other = WorkQueue.of(session, name)) {
-                ClaimedItem item = other.poll(TIMEOUT).orElseThrow();
-                assertThat(item.attempts()).isEqualTo(1);
-                item.ack();
-            }
-        }
+        assertThat(takeAll()).containsExactly("b", "c", "d");
     }
 
     @Test

@@ -81,6 +81,7 @@ class PermissionMatrixTest {
             AwaitTurn            | p        | name: 'app' key: 'app/k' create_revision: 2
             AwaitTurn            |          | name: 'app' key: 'secret' create_revision: 2
             Claim                | p        | name: 'app' lease: 3 count: 1
+            Claim                |          | name: 'app' lease: 2 count: 1
             Follow               | n r w p  |
             Follow               | p        | positions {prefix: 'app/f/' left: true}
             Follow               |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}

@@ -46,9 +46,10 @@ final class Contender {
     }
 
     /**
-     * Writes the keys, and finds out in the same transaction whether there is a predecessor; if the contender will have to watch it, also which. If an earlier attempt has written them, they
-     * are found again. A contender that gives up deletes its keys only after the write has ended, because a write in
-     * flight could be applied after the deletion.
+     * Writes the keys, and counts the predecessors in the same transaction; without a server that waits for it, the
+     * contender also reads the last one. If an earlier attempt has written the keys, they are found again. A contender
+     * that gives up deletes its keys only after the write has ended, because a write in flight could be applied after
+     * the deletion.
      */
     void enter(String value, LongConsumer entered) {
         Txn entry = Txn.when(Compare.absent(keys.key()))
@@ -68,7 +69,7 @@ final class Contender {
             } else if (response.succeeded()) {
                 revision = response.revision();
                 entered.accept(revision);
-                awaitTurn(response.get(0));
+                awaitOlder(response.get(0));
             } else {
                 revision = response.get(0).first().orElseThrow().createRevision();
                 entered.accept(revision);
@@ -111,12 +112,11 @@ final class Contender {
         return response.first().filter(key -> key.createRevision() == revision).isPresent();
     }
 
-    /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
-    private void awaitTurn(GetResult older) {
+    private void awaitOlder(GetResult older) {
         if (older.count() == 0) {
             result.complete(new HeadPosition(keys, revision));
         } else if (isWaiting() && keys.client().hasOwnCalls()) {
-            awaitTurn(keys.client().awaitTurn(queue.name(), keys.key(), revision));
+            awaitTurn();
         } else if (older.first().isPresent()) {
             awaitPredecessor(older.first(), revision);
         } else if (isWaiting()) {
@@ -124,7 +124,9 @@ final class Contender {
         }
     }
 
-    private void awaitTurn(CompletableFuture<?> turn) {
+    /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
+    private void awaitTurn() {
+        CompletableFuture<?> turn = keys.client().awaitTurn(queue.name(), keys.key(), revision);
         result.whenComplete((position, failure) -> turn.cancel(false));
         handOver(turn).whenComplete((response, failure) -> {
             if (failure == null) {

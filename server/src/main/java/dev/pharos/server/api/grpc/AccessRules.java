@@ -195,7 +195,10 @@ final class AccessRules {
             authorizer.require(Access.READ, queueOf(request.getName()));
             authorizer.require(Access.READ, KeyRange.from(request.getKey(), ByteString.EMPTY));
         });
-        check(QueuesGrpc.getClaimMethod(), (authorizer, request) -> checkContender(authorizer, request.getName()));
+        check(QueuesGrpc.getClaimMethod(), (authorizer, request) -> {
+            checkContender(authorizer, request.getName());
+            authorizer.requireLease(Access.WRITE, request.getLease());
+        });
         coordinate(LockGrpc.getUnlockMethod(), (authorizer, request) -> checkOwnKey(authorizer, request.getKey()));
         coordinate(
                 ElectionGrpc.getProclaimMethod(),

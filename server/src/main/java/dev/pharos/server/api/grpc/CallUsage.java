@@ -19,6 +19,7 @@ import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
+import dev.pharos.wire.proto.pharospb.ClaimResponse;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
 import dev.pharos.wire.proto.v3electionpb.ProclaimRequest;
@@ -75,6 +76,11 @@ final class CallUsage {
         if (message instanceof TxnResponse response && request instanceof TxnRequest txn) {
             request = null;
             examine(txn, response);
+        } else if (message instanceof ClaimResponse claims
+                && claims.getClaimsCount() == 0
+                && request instanceof ClaimRequest claim) {
+            request = null;
+            read(claim.getName().concat(SLASH));
         }
         isCounted = false;
         sums.add(Measure.BYTES_READ, bytes);

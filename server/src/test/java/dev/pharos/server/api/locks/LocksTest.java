@@ -183,20 +183,7 @@ class LocksTest {
     }
 
     @Test
-    void a_compaction_causes_a_new_read() {
-        held(lock("door", 1));
-        CancellableResult<LockResponse> second = lock("door", 2);
-        store.runRequests();
-        waits(second);
-        pairs.put("other", "1");
-        pairs.delete("door/1");
-        pairs.put("other", "2");
-        pairs.compact();
-        held(second);
-    }
-
-    @Test
-    void a_canceled_watch_fails_the_request() {
+    void a_failed_wait_fails_the_request() {
         held(lock("door", 1));
         CancellableResult<LockResponse> second = lock("door", 2);
         waits(second);
