@@ -38,7 +38,10 @@ public final class ClaimedItem implements AutoCloseable {
     private volatile boolean ended;
 
     /** Completes when the claim times out; cancelled if it ends before that. */
-    private final AtomicReference<CompletableFuture<Void>> timeout = new AtomicReference<>(new CompletableFuture<>());
+
+    /** Completes with true when the time is over, and with false to stop it: a cancellation would cost an exception. */
+    private final AtomicReference<CompletableFuture<Boolean>> timeout =
+            new AtomicReference<>(new CompletableFuture<>());
 
     /**
      * The item and its claim.
@@ -82,11 +85,15 @@ public final class ClaimedItem implements AutoCloseable {
 
     /** Restarts the claim timeout with this duration. */
     public void extendTimeout(Duration time) {
-        CompletableFuture<Void> next = new CompletableFuture<>();
-        timeout.getAndSet(next).cancel(false);
-        // If the claim ends after this check, it cancels the new timeout.
+        CompletableFuture<Boolean> next = new CompletableFuture<>();
+        timeout.getAndSet(next).complete(false);
+        // If the claim ends after this check, it stops the new timeout.
         if (!ended && time.compareTo(QueueOptions.FOREVER) < 0) {
-            next.completeOnTimeout(null, time.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::releaseAsync);
+            next.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS).thenAccept(isOver -> {
+                if (isOver) {
+                    releaseAsync();
+                }
+            });
         }
     }
 
@@ -221,7 +228,7 @@ public final class ClaimedItem implements AutoCloseable {
 
     private void setEnded() {
         ended = true;
-        timeout.get().cancel(false);
+        timeout.get().complete(false);
     }
 
     /** Releases the item, without waiting, unless the claim has ended. Idempotent. */
