@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Describes the holders and waiters of a lock for humans, in the values of keys and in messages. No program reads it.
@@ -13,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 final class HolderDescription {
     private static final String PROCESS = "pid " + ProcessHandle.current().pid() + " on " + host();
 
-    /** Formatting the time costs more than the rest of an acquisition, so the text of the current second is kept. */
-    private static final AtomicReference<Text> LATEST = new AtomicReference<>(new Text(0, ""));
+    /** Formatting the time costs more than the rest of an acquisition, so all threads share the text of a second. */
+    private static volatile Text latest = new Text(0, "");
 
     private record Text(long second, String text) {}
 
@@ -22,12 +21,12 @@ final class HolderDescription {
 
     static String now() {
         long second = System.currentTimeMillis() / 1000;
-        Text latest = LATEST.get();
-        if (latest.second() != second) {
-            latest = new Text(second, PROCESS + " since " + Instant.ofEpochSecond(second));
-            LATEST.set(latest);
+        Text known = latest;
+        if (known.second() != second) {
+            known = new Text(second, PROCESS + " since " + Instant.ofEpochSecond(second));
+            latest = known;
         }
-        return latest.text();
+        return known.text();
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +37,6 @@ public final class ClaimedItem implements AutoCloseable {
     private final KeepAliveLease lease;
     private final Details details;
     private volatile boolean ended;
-
-    /** Completes when the claim times out; cancelled if it ends before that. */
 
     /** Completes with true when the time is over, and with false to stop it: a cancellation would cost an exception. */
     private final AtomicReference<CompletableFuture<Boolean>> timeout =
@@ -228,7 +227,7 @@ public final class ClaimedItem implements AutoCloseable {
 
     private void setEnded() {
         ended = true;
-        timeout.get().complete(false);
+        Objects.requireNonNull(timeout.get()).complete(false);
     }
 
     /** Releases the item, without waiting, unless the claim has ended. Idempotent. */

@@ -89,12 +89,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 componentOptions.memory().keyBytes(),
                 options.storage().compaction().autoMaintenance(),
                 context.quotas());
-        ResponseMemoryBudget responseMemory = new ResponseMemoryBudget(context.callMemory());
-        this.kv = new KvOperations(
-                member,
-                quota,
-                new KvOperations.KvLimits(options.service().limits().maxTxnOps(), responseMemory),
-                pools.readers());
+        this.kv = createKv(member, quota, context);
         RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
         LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), new LeaseProposer(member));
         this.snapshots = new SnapshotStreamer(() -> Backup.of(store.backend()), member.listener()::snapshotSent);
@@ -141,12 +136,20 @@ public final class GrpcServiceSet implements AutoCloseable {
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
 
+    private static KvOperations createKv(MemberContext member, QuotaEnforcer quota, ServiceContext context) {
+        KvOperations.KvLimits limits =
+                new KvOperations.KvLimits(maxTxnOperations(context), new ResponseMemoryBudget(context.callMemory()));
+        return new KvOperations(member, quota, limits, context.pools().readers());
+    }
+
+    private static int maxTxnOperations(ServiceContext context) {
+        return context.componentOptions().options().service().limits().maxTxnOps();
+    }
+
     private static FollowerService startFollowers(
             KvOperations kv, LeaseOperations leases, WatchHub hub, ServiceContext context) {
-        int maxTxnOperations =
-                context.componentOptions().options().service().limits().maxTxnOps();
         FollowerService service =
-                new FollowerService(kv, leases, hub, context.peers(), context.callMemory(), maxTxnOperations);
+                new FollowerService(kv, leases, hub, context.peers(), context.callMemory(), maxTxnOperations(context));
         Future<?> unused = context.pools().timer().scheduleWithFixedDelay(service::tick, 1, 1, TimeUnit.SECONDS);
         return service;
     }

@@ -10,7 +10,7 @@
  * </pre>
  *
  * <p>Each contender puts a key under a prefix; the oldest key by create revision holds the lock or leads. A contender
- * watches only the key right before its own, so that a release wakes one contender and not all of them, and its own
+ * waits only for the key right before its own, so that a release wakes one contender and not all of them, and its own
  * key, so that it notices when its lease expires.
  *
  * <p>A lock is only as safe as its lease: a holder that was paused for longer than the TTL has lost the lock without
