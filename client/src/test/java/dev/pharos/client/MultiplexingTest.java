@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
@@ -125,6 +126,18 @@ final class MultiplexingTest {
                             () -> client.kv().withTimeout(Duration.ofSeconds(1)).put("key", ""))
                     .isInstanceOfSatisfying(
                             CallOutcomeUnknownException.class,
+                            late -> assertThat(late.isTimeout()).isTrue());
+        }
+    }
+
+    @Test
+    void a_long_timeout_ends_a_call_that_is_never_sent() {
+        proxy.block();
+        try (Client client = Client.connect(proxy.endpoint())) {
+            assertThatThrownBy(
+                            () -> client.kv().withTimeout(Duration.ofSeconds(1)).put("key", ""))
+                    .isInstanceOfSatisfying(
+                            CallFailedException.class,
                             late -> assertThat(late.isTimeout()).isTrue());
         }
     }

@@ -7,6 +7,7 @@ import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.QueueFolders;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareTarget;
@@ -49,9 +50,6 @@ public final class QueueClaims {
     private static final int MAX_LOOKS = 3;
     private static final int MAX_ID_BYTES = 64;
 
-    /** A response of this size needs no memory from a budget, so it can't be refused after the items are claimed. */
-    private static final long MAX_PAIR_BYTES = ResponseMemoryBudget.UNCOUNTED_BYTES - 128;
-
     /** The keys of the items whose claims are on their way through the log. */
     private final Set<Bytes> chosen = ConcurrentHashMap.newKeySet();
 
@@ -68,6 +66,8 @@ public final class QueueClaims {
             KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
         Call call = new Call(kv, request, loop);
         call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.look());
+        // If the caller gives up, its items must not stay reserved for a proposal that may be lost.
+        call.response.whenCompleteAsync((response, failure) -> call.unchoose(), loop);
         return call.response;
     }
 
@@ -111,6 +111,7 @@ public final class QueueClaims {
         private final Bytes name;
         private final KeyRange items;
         private final CompletableFuture<ClaimResponse> response = new CompletableFuture<>();
+        private final List<IndexEntry> taken = new ArrayList<>();
         private int looks;
 
         Call(KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
@@ -137,11 +138,11 @@ public final class QueueClaims {
         }
 
         void look() {
+            unchoose();
             ReadView view = kv.view();
-            List<IndexEntry> taken = new ArrayList<>();
-            boolean isAtEnd = looks++ < MAX_LOOKS && !response.isDone() && !hasDueItems(view) && choose(view, taken);
+            boolean isAtEnd = looks++ < MAX_LOOKS && !response.isDone() && !hasDueItems(view) && choose(view);
             if (!taken.isEmpty()) {
-                commit(taken);
+                commit();
             } else if (isAtEnd && request.getWaitMillis() != 0) {
                 awaitItem(view);
             } else {
@@ -155,7 +156,7 @@ public final class QueueClaims {
         }
 
         /** Takes the first free items, and never passes over one. Returns whether it has seen the end of the queue. */
-        private boolean choose(ReadView view, List<IndexEntry> taken) {
+        private boolean choose(ReadView view) {
             long wanted = Math.min(Integer.toUnsignedLong(request.getCount()), MAX_ITEMS);
             long bytes = 0;
             int skipped = 0;
@@ -169,14 +170,31 @@ public final class QueueClaims {
                 Bytes key = item.key();
                 if (chosen.contains(key) || isClaimed(view, key)) {
                     skipped++;
-                } else if (bytes + item.pairBytes() > MAX_PAIR_BYTES) {
+                } else if (bytes + item.pairBytes() > Multiplexing.MAX_CLAIM_BYTES) {
                     return false;
-                } else if (chosen.add(key)) {
+                } else if (tryChoose(key)) {
                     bytes += item.pairBytes();
                     taken.add(item.entry());
                 }
             }
             return true;
+        }
+
+        /** Another call may have claimed the item, and let go of it, since the view was taken. */
+        private boolean tryChoose(Bytes key) {
+            if (!chosen.add(key)) {
+                return false;
+            }
+            if (isClaimed(kv.member().store().view(), key)) {
+                chosen.remove(key);
+                return false;
+            }
+            return true;
+        }
+
+        void unchoose() {
+            taken.forEach(item -> chosen.remove(item.key()));
+            taken.clear();
         }
 
         private boolean isClaimed(ReadView view, Bytes itemKey) {
@@ -205,14 +223,11 @@ public final class QueueClaims {
                     .build());
         }
 
-        private void commit(List<IndexEntry> taken) {
+        private void commit() {
             Bytes cancellation = key(QueueFolders.CANCELLATIONS, Bytes.fromByteString(request.getToken()));
             TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasModRevision(cancellation, 0));
             taken.forEach(item -> addClaim(txn, item));
-            CompletionStage<TxnResponse> committed = CompletableFuture.completedFuture(txn.build())
-                    .thenCompose(kv::txn)
-                    .whenComplete((result, failure) -> taken.forEach(item -> chosen.remove(item.key())));
-            after(committed, result -> {
+            after(kv.txn(txn.build()), result -> {
                 if (result.getSucceeded()) {
                     response.complete(responseOf(result));
                 } else {

@@ -14,6 +14,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +70,29 @@ public final class TurnWaits implements ChangeBatchListener {
 
     @Override
     public void published(ChangeBatch batch) {
-        int looks = 0;
-        for (Wait wait : wake(batch.events())) {
-            if (looks++ < MAX_QUICK_LOOKS_PER_BATCH) {
-                wait.guarded(wait::check);
-            } else {
+        List<Set<Wait>> crowds = new ArrayList<>(0);
+        int looksLeft = MAX_QUICK_LOOKS_PER_BATCH;
+        for (Set<Wait> waits : takeSleepersOn(batch.events())) {
+            if (waits.size() > looksLeft) {
+                crowds.add(waits);
+                continue;
+            }
+            looksLeft -= waits.size();
+            for (Wait wait : waits) {
+                if (tryWake(wait)) {
+                    wait.guarded(wait::check);
+                }
+            }
+        }
+        if (!crowds.isEmpty()) {
+            // Even passing them to their workers would take the apply thread too long.
+            ForkJoinPool.commonPool().execute(() -> crowds.forEach(this::wakeOnWorkers));
+        }
+    }
+
+    private void wakeOnWorkers(Collection<Wait> waits) {
+        for (Wait wait : waits) {
+            if (tryWake(wait)) {
                 wait.onWorker(wait::check);
             }
         }
@@ -80,32 +100,29 @@ public final class TurnWaits implements ChangeBatchListener {
 
     @Override
     public void restored(long revision) {
-        wakeAll().forEach(wait -> wait.onWorker(wait::check));
+        wakeOnWorkers(allSleepers());
     }
 
     /** Ends all waits with STOPPED, also later ones. */
     public void stop() {
         isStopped = true;
-        wakeAll().forEach(wait -> wait.fail(EtcdError.STOPPED));
+        allSleepers().forEach(wait -> wait.fail(EtcdError.STOPPED));
     }
 
-    private synchronized List<Wait> wake(List<Event> changes) {
-        List<Wait> woken = new ArrayList<>(0);
+    /** The caller owns the sets, and must try to wake their waits. */
+    private synchronized List<Set<Wait>> takeSleepersOn(List<Event> changes) {
+        List<Set<Wait>> taken = new ArrayList<>(0);
         for (int index = 0; index < changes.size() && !sleeping.isEmpty(); index++) {
             Set<Wait> waits = sleeping.remove(changes.get(index).previous());
             if (waits != null) {
-                woken.addAll(waits);
-                waits.forEach(this::tryWake);
+                taken.add(waits);
             }
         }
-        return woken;
+        return taken;
     }
 
-    private synchronized List<Wait> wakeAll() {
-        List<Wait> woken =
-                sleeping.values().stream().flatMap(Set::stream).distinct().toList();
-        woken.forEach(this::tryWake);
-        return woken;
+    private synchronized List<Wait> allSleepers() {
+        return sleeping.values().stream().flatMap(Set::stream).distinct().toList();
     }
 
     private synchronized void sleep(Wait wait, List<SubRevision> records) {

@@ -94,6 +94,7 @@ final class LogWriter extends MailboxActor<LogWriter.Job> {
 
     /** Deletes snapshots that no start needs any more, and the log before the oldest remaining one. */
     private void forgetOldSnapshots() {
+        ActorPool.shareWork();
         sink.startsAt(log.release(snapshots.keepNewest(), neededFrom));
     }
 

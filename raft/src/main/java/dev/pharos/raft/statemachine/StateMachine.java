@@ -9,8 +9,8 @@ import dev.pharos.raft.model.Snapshot;
 /**
  * The replicated state machine, which the user of the library implements. While the member starts, the starting thread
  * calls {@link #recovered()} and, if necessary, {@link #restore}. After that, all methods are called on the apply
- * thread, one at a time. Entries arrive in the order of the log, and each entry after the position that
- * {@link #recovered()} returned arrives exactly once.
+ * thread: one at a time, each after the one before, but on any of the member's threads. Entries arrive in the order of
+ * the log, and each entry after the position that {@link #recovered()} returned arrives exactly once.
  *
  * <p>All members must reach the same state, so the effect of a method may depend only on the entries. An exception
  * stops the member. If a command can't be executed, return this as a result and don't throw.

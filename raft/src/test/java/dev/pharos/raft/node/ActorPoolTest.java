@@ -57,13 +57,16 @@ class ActorPoolTest {
     @Test
     void one_thread_follows_a_lone_piece_of_work_from_actor_to_actor() {
         CompletableFuture<List<Thread>> threads = new CompletableFuture<>();
+        CompletableFuture<Void> hasRung = new CompletableFuture<>();
         first.run(() -> {
+            hasRung.join();
             Thread began = Thread.currentThread();
             second.run(() -> {
                 Thread wentOn = Thread.currentThread();
                 first.run(() -> threads.complete(List.of(began, wentOn, Thread.currentThread())));
             });
         });
+        hasRung.complete(null);
 
         assertThat(threads.join()).containsOnly(threads.join().get(0));
     }
@@ -143,8 +146,8 @@ class ActorPoolTest {
             throw bug;
         });
 
+        assertThat(failure.join()).isSameAs(bug);
         assertThat(pool.finish(TIMEOUT)).isTrue();
-        assertThat(failure).isCompletedWithValue(bug);
         assertThat(done).containsExactly("third");
         assertThat(List.of(first, second, third)).allMatch(actor -> actor.ended.isDone());
     }

@@ -57,12 +57,12 @@ final class ClaimAttempt {
                         .toList())
                 .toList();
         Operation[] claims = alternatives.stream().map(this::claimOneOf).toArray(Operation[]::new);
-        return cancelIfUnknown(
-                context.kv()
-                        .send(Txn.when(Compare.absent(keys.cancellationKey(token)))
-                                .then(claims))
-                        .thenApply(result -> claimed(alternatives, result)),
-                List.of());
+        return context.kv()
+                .send(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
+                .thenApply(result -> claimed(alternatives, result))
+                .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
+                        ? cancel().handle((ignored, cancelFailure) -> List.of())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /**
@@ -70,11 +70,9 @@ final class ClaimAttempt {
      *
      * @param hasNewItem whether an item has come while it waited; without that or a claim, {@link #start} must look
      */
-    record Answer(List<ClaimedItem> claims, boolean hasNewItem) {
-        static final Answer NONE = new Answer(List.of(), false);
-    }
+    record Answer(List<ClaimedItem> claims, boolean hasNewItem) {}
 
-    /** Lets a Pharos server choose the items, or wait for one. */
+    /** Lets a Pharos server choose the items, or wait for one. After an unknown outcome, call {@link #cancel}. */
     CompletableFuture<Answer> askServer(int count, long waitMillis) {
         ClaimRequest request = ClaimRequest.newBuilder()
                 .setName(ByteString.copyFromUtf8(keys.name()))
@@ -84,11 +82,9 @@ final class ClaimAttempt {
                 .setFirstNotDue(ByteString.copyFromUtf8(QueueKeys.firstNotDue()))
                 .setWaitMillis((int) waitMillis)
                 .build();
-        return cancelIfUnknown(
-                context.client()
-                        .claim(request)
-                        .thenApply(response -> new Answer(claimed(response), response.getAskAgain())),
-                Answer.NONE);
+        return context.client()
+                .claim(request)
+                .thenApply(response -> new Answer(claimed(response), response.getAskAgain()));
     }
 
     private List<ClaimedItem> claimed(ClaimResponse response) {
@@ -102,13 +98,6 @@ final class ClaimAttempt {
                     new ClaimedItem.Details(claim.getId().toStringUtf8(), value, claim.getAttempts(), revision)));
         }
         return claims;
-    }
-
-    private <T> CompletableFuture<T> cancelIfUnknown(CompletableFuture<T> attempt, T nothing) {
-        return attempt.exceptionallyCompose(
-                failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
-                        ? cancel().handle((ignored, cancelFailure) -> nothing)
-                        : CompletableFuture.failedFuture(failure));
     }
 
     private Txn claimOneOf(List<String> ids) {
@@ -148,7 +137,7 @@ final class ClaimAttempt {
      * After this, the attempt can't succeed any more. If it has succeeded, that is undone, at the latest by the end of
      * the lease.
      */
-    private CompletableFuture<?> cancel() {
+    CompletableFuture<?> cancel() {
         Txn request =
                 Txn.of(Put.of(keys.cancellationKey(token), "").withLease(lease.id()), Get.prefix(keys.claimsPrefix()));
         return context.commitWithRetries(lease, request).thenCompose(retryResult -> {

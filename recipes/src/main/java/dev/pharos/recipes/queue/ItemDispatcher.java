@@ -1,8 +1,10 @@
 package dev.pharos.recipes.queue;
 
 import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.recipes.queue.QueueStorage.ClaimableItems;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.internal.Multiplexing;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Claims items for all pending {@code poll} calls of this process, and hands them out in the order of the calls. One
@@ -40,6 +43,11 @@ final class ItemDispatcher {
     /** In a busy queue the next item comes within this time, so its consumers never join the idle ones. */
     private static final long SERVER_WAIT_MILLIS = 50;
 
+    private static final long AFTER_REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** About what an item takes besides its value. */
+    private static final long KEY_BYTES = 80;
+
     private static final long RETRY_DELAY_MILLIS = 200;
 
     private final QueueContext context;
@@ -48,6 +56,11 @@ final class ItemDispatcher {
     private final Executor thread;
     private final Deque<TakeRequest> requests = new ArrayDeque<>();
     private boolean running;
+    private long lastValueBytes;
+    private long refusedAt = System.nanoTime() - 2 * AFTER_REFUSAL_NANOS;
+
+    /** The failure of a claim that is being cancelled. Another claim could overtake its items until that is done. */
+    private @Nullable Throwable unknownClaim;
 
     /** Grows when other processes are faster. Without competition the first items are claimed. */
     private int choices = 1;
@@ -101,33 +114,67 @@ final class ItemDispatcher {
         CompletableFuture<KeepAliveLease> lease = context.session().leaseAsync();
         if (!lease.isDone()) {
             handleFailure(context.session().noLeaseException());
-        } else if (expectsItems && !mustShare() && context.client().hasOwnCalls()) {
+        } else if (unknownClaim != null) {
+            handleFailure(unknownClaim);
+        } else if (expectsItems && mayAskServer()) {
             then(lease, this::askServer);
         } else {
             then(lease, this::readAndClaim);
         }
     }
 
-    /** The server would give a whole burst of items to the first of the idle processes. */
-    private boolean mustShare() {
-        return watcher.isWaiting() && requests.size() > 1;
+    private boolean mayAskServer() {
+        // The server would give a whole burst of items to the first of the idle processes.
+        boolean mustShare = watcher.isWaiting() && requests.size() > 1;
+        return !mustShare
+                && wantedFromServer() * (lastValueBytes + KEY_BYTES) <= Multiplexing.MAX_CLAIM_BYTES
+                && System.nanoTime() - refusedAt > AFTER_REFUSAL_NANOS
+                && context.client().hasOwnCalls();
     }
 
-    /** Whatever the server doesn't do, or refuses, the ordinary requests do, or they say what is wrong. */
+    private int wantedFromServer() {
+        return Math.min(requests.size(), MAX_CLAIMS);
+    }
+
     private void askServer(KeepAliveLease lease) {
-        long waitMillis = Math.max(0, Math.min(SERVER_WAIT_MILLIS, millisToFirstDeadline()));
-        CompletableFuture<ClaimAttempt.Answer> asked =
-                new ClaimAttempt(context, lease).askServer(Math.min(requests.size(), MAX_CLAIMS), waitMillis);
-        then(asked.exceptionally(refused -> ClaimAttempt.Answer.NONE), answer -> {
-            requests.removeIf(TakeRequest::isServed);
-            if (!answer.claims().isEmpty()) {
-                deliver(answer.claims());
-            } else if (answer.hasNewItem() || requests.isEmpty()) {
-                readQueue(true);
-            } else {
-                readAndClaim(lease);
-            }
-        });
+        long waitMillis = watcher.isWaiting() ? 0 : Math.max(0, Math.min(SERVER_WAIT_MILLIS, millisToFirstDeadline()));
+        ClaimAttempt attempt = new ClaimAttempt(context, lease);
+        CompletableFuture<Runnable> next = attempt.askServer(wantedFromServer(), waitMillis)
+                .handle((answer, failure) -> failure == null
+                        ? () -> onAnswer(answer, lease)
+                        : () -> onServerFailed(attempt, SessionLostException.causeOf(failure)));
+        then(next, Runnable::run);
+    }
+
+    private void onAnswer(ClaimAttempt.Answer answer, KeepAliveLease lease) {
+        requests.removeIf(TakeRequest::isServed);
+        if (!answer.claims().isEmpty()) {
+            deliver(answer.claims());
+        } else if (answer.hasNewItem() || requests.isEmpty()) {
+            readQueue(true);
+        } else {
+            readAndClaim(lease);
+        }
+    }
+
+    /** What the server refuses, the ordinary requests do, or they say what is wrong. */
+    private void onServerFailed(ClaimAttempt attempt, Throwable reason) {
+        if (reason instanceof CallOutcomeUnknownException) {
+            unknownClaim = reason;
+            attempt.cancel()
+                    .whenCompleteAsync(
+                            (ended, failure) -> {
+                                unknownClaim = null;
+                                wake();
+                            },
+                            thread);
+        }
+        if (unknownClaim != null || context.session().isTransient(reason)) {
+            handleFailure(reason);
+        } else {
+            refusedAt = System.nanoTime();
+            readQueue(true);
+        }
     }
 
     private void readAndClaim(KeepAliveLease lease) {
@@ -176,6 +223,7 @@ final class ItemDispatcher {
     }
 
     private void deliver(ClaimedItem item) {
+        lastValueBytes = item.value().length();
         if (item.isOverMaxAttempts()) {
             item.failAsync(
                     "the maximum number of attempts was exceeded: each consumer lost its claim before it was done");

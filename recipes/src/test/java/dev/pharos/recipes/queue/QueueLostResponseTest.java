@@ -1,10 +1,12 @@
 package dev.pharos.recipes.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
@@ -137,6 +139,22 @@ final class QueueLostResponseTest {
 
         assertThat(polled.join().orElseThrow().attempts()).isEqualTo(2);
         assertThat(queue.sizes()).isEqualTo(new QueueSizes(0, 1, 0, 0));
+    }
+
+    @Test
+    void a_poll_fails_in_an_outage_without_waiting_for_its_claim_to_be_cancelled() {
+        Await.until(() -> faultyClient.kv().get("none").isEmpty() && faultyClient.hasOwnCalls());
+        queue.add("a");
+        CompletableFuture<Void> claim = awaitEvent("q/c/", WatchEvent::isPut);
+        proxy.dropResponsesAfter("Queues/Claim");
+        CompletableFuture<Optional<ClaimedItem>> polled = faultyQueue.pollAsync(Duration.ZERO);
+        claim.join();
+        proxy.block();
+        proxy.breakConnections();
+
+        assertThatThrownBy(polled::join).hasCauseInstanceOf(CallOutcomeUnknownException.class);
+        proxy.heal();
+        assertThat(queue.pollAsync(TIMEOUT).join().orElseThrow().attempts()).isEqualTo(2);
     }
 
     @Test

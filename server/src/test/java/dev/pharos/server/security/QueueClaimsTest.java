@@ -87,8 +87,7 @@ class QueueClaimsTest {
         assertThat(calls.stream().flatMap(call -> idsOf(call.join()).stream()))
                 .hasSize(50)
                 .doesNotHaveDuplicates();
-        // A caller may have looked just before a claim was applied.
-        assertThat(raftIndex() - before).isBetween(50L, 75L);
+        assertThat(raftIndex() - before).isEqualTo(50);
     }
 
     private long raftIndex() {

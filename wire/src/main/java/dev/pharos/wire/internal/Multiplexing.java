@@ -27,6 +27,9 @@ public final class Multiplexing {
             AWAIT_TURN,
             CLAIM);
 
+    /** The most bytes of items, with their keys, that one claim gets. A server sends that much without a budget. */
+    public static final int MAX_CLAIM_BYTES = 3968;
+
     public static final int MAX_BATCH_CALLS = 128;
 
     /** Senders end a batch at about this size. It is also the longest part of a response. */
