@@ -13,16 +13,19 @@ public final class Options {
     }
 
     /**
-     * Reads names and values in turn. Ignores a last name without a value.
+     * Reads names and values in turn.
      *
-     * @throws IllegalArgumentException if a name is not in the list
+     * @throws IllegalArgumentException if a name is not in the list, or has no value
      */
     public static Options read(List<String> words, List<String> names) {
         Map<String, String> values = new HashMap<>();
-        for (int i = 0; i + 1 < words.size(); i += 2) {
+        for (int i = 0; i < words.size(); i += 2) {
             String name = words.get(i).replaceFirst("^--", "");
             if (!names.contains(name)) {
                 throw new IllegalArgumentException("no option is called " + words.get(i) + "; there are " + names);
+            }
+            if (i + 1 == words.size()) {
+                throw new IllegalArgumentException(words.get(i) + " needs a value");
             }
             values.put(name, words.get(i + 1));
         }
@@ -38,7 +41,11 @@ public final class Options {
     }
 
     public long number(String name, long otherwise) {
-        return has(name) ? Long.parseLong(text(name, "")) : otherwise;
+        try {
+            return has(name) ? Long.parseLong(text(name, "")) : otherwise;
+        } catch (NumberFormatException malformed) {
+            throw new IllegalArgumentException("--" + name + " needs a whole number, not " + text(name, ""), malformed);
+        }
     }
 
     /** Whether an option with a comma-separated list contains this element. True if the option is not given. */

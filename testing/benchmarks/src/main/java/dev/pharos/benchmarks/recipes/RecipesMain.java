@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Compares locks, queues, counters, discovery and failover with ZooKeeper's and Curator's. Each visit of a service has
@@ -36,7 +37,15 @@ public final class RecipesMain {
     private RecipesMain() {}
 
     public static void main(String[] arguments) throws Exception {
-        Options options = Options.read(List.of(arguments), NAMES);
+        Options options;
+        try {
+            options = read(arguments);
+        } catch (IllegalArgumentException wrong) {
+            new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8)
+                    .println(wrong.getMessage() + "; see testing/benchmarks/README.md");
+            System.exit(2);
+            return;
+        }
         if (options.has("visit")) {
             visit(options);
             return;
@@ -48,6 +57,18 @@ public final class RecipesMain {
             }
         }
         OUT.println(table.markdown());
+    }
+
+    private static Options read(String[] arguments) {
+        Options options = Options.read(List.of(arguments), NAMES);
+        List.of("seconds", "rounds", "kills").forEach(name -> options.number(name, 0));
+        Set<String> loads = loads(options, options.number("members", 1) > 1).keySet();
+        if (options.has("only")
+                && !loads.containsAll(List.of(options.text("only", "").split(",")))) {
+            throw new IllegalArgumentException(
+                    "--only chooses among " + loads + "; failover and freeze need --members 3");
+        }
+        return options;
     }
 
     /** Returns the command that runs a class of this jar. */
