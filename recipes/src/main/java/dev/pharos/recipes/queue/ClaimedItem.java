@@ -183,6 +183,14 @@ public final class ClaimedItem implements AutoCloseable {
         return retryAfterAsync(context.options().retryDelay().multipliedBy(1L << doublings));
     }
 
+    /**
+     * Releases an item that no consumer has seen. If this was its first attempt, that doesn't count. A later one does,
+     * because the number is the version of a key, and can't be lowered.
+     */
+    CompletableFuture<Void> takeBack() {
+        return details.attempts() == 1 ? releaseWith(Delete.key(keys.attemptsKey(details.id()))) : releaseWith();
+    }
+
     boolean isEnded() {
         return ended;
     }

@@ -6,6 +6,7 @@ import dev.pharos.recipes.queue.QueueStorage.ClaimableItems;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.Multiplexing;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -50,11 +51,18 @@ final class ItemDispatcher {
 
     private static final long RETRY_DELAY_MILLIS = 200;
 
+    private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
+
     private final QueueContext context;
     private final QueueStorage storage;
     private final QueueWatcher watcher;
     private final Executor thread;
     private final Deque<TakeRequest> requests = new ArrayDeque<>();
+    private final List<CompletableFuture<Void>> awaitingSettlement = new ArrayList<>();
+
+    /** Completes when the items are released that were claimed for calls that had ended by then. */
+    private CompletableFuture<?> takenBack = NOTHING;
+
     private boolean running;
     private long lastValueBytes;
     private long refusedAt = System.nanoTime() - 2 * AFTER_REFUSAL_NANOS;
@@ -98,12 +106,33 @@ final class ItemDispatcher {
         return request.served();
     }
 
+    /** Completes when no item is claimed any more for the calls that were cancelled before. Never fails. */
+    CompletableFuture<Void> settled() {
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        thread.execute(() -> {
+            awaitingSettlement.add(settled);
+            if (running) {
+                wake();
+            } else {
+                settle();
+            }
+        });
+        return settled;
+    }
+
+    /** Called while no claim is under way. */
+    private void settle() {
+        awaitingSettlement.forEach(settled -> takenBack.whenComplete((released, failure) -> settled.complete(null)));
+        awaitingSettlement.clear();
+    }
+
     private void wake() {
         wakeUp.complete(true);
     }
 
     /** @param expectsItems otherwise this is only the periodic look of an idle process */
     private void readQueue(boolean expectsItems) {
+        settle();
         requests.removeIf(TakeRequest::isServed);
         if (requests.isEmpty()) {
             watcher.stop();
@@ -234,7 +263,7 @@ final class ItemDispatcher {
                 return;
             }
         }
-        item.releaseAsync();
+        takenBack = CompletableFuture.allOf(item.takeBack(), takenBack.isDone() ? NOTHING : takenBack);
     }
 
     private <A> void then(CompletableFuture<A> step, Consumer<A> next) {

@@ -182,6 +182,11 @@ public final class WorkQueue implements AutoCloseable {
                 "the queue is closed: " + context.keys().name());
     }
 
+    /** Completes when the items are released that were claimed for cancelled polls. */
+    CompletableFuture<Void> settled() {
+        return dispatcher.settled();
+    }
+
     Session session() {
         return context.session();
     }

@@ -13,9 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Several workers that process the items of a {@link WorkQueue}, each one item at a time. Thread-safe. */
 public final class WorkerPool implements AutoCloseable {
+    /** Longer than a healthy cluster needs for a claim and its release. */
+    private static final int SETTLE_SECONDS = 5;
+
+    private final WorkQueue queue;
     private final List<QueueWorker> workers;
 
     WorkerPool(WorkQueue queue, int count, ItemHandler handler) {
+        this.queue = queue;
         this.workers = Stream.generate(() -> new QueueWorker(queue, handler))
                 .limit(count)
                 .toList();
@@ -25,7 +30,9 @@ public final class WorkerPool implements AutoCloseable {
     /** Stops taking items. The future completes when the current items are processed. */
     public CompletableFuture<Void> closeAsync() {
         workers.forEach(QueueWorker::stop);
-        return terminated();
+        // If the session were closed before, items that no handler has seen would lose an attempt.
+        CompletableFuture<Void> settled = queue.settled().completeOnTimeout(null, SETTLE_SECONDS, TimeUnit.SECONDS);
+        return queue.session().client().dispatcher().dispatch(settled).thenCompose(done -> terminated());
     }
 
     /** Completes when all workers have stopped. Fails if they stopped because the session has ended. */
@@ -34,11 +41,15 @@ public final class WorkerPool implements AutoCloseable {
     }
 
     /**
-     * Stops taking items, and waits until the current ones are processed. Must not be called by a handler. Close the
-     * session afterwards.
+     * Stops taking items, and waits until the current ones are processed. Close the session afterwards.
+     *
+     * @throws IllegalStateException if a handler of this pool calls it, which would wait for itself
      */
     @Override
     public void close() {
+        if (workers.stream().anyMatch(QueueWorker::isHandlingOnThisThread)) {
+            throw new IllegalStateException("a handler would wait for itself if it closed its pool; use closeAsync");
+        }
         Futures.await(closeAsync().exceptionally(lost -> null));
     }
 
@@ -55,7 +66,9 @@ public final class WorkerPool implements AutoCloseable {
         private final Executor thread;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private volatile @Nullable CompletableFuture<Optional<ClaimedItem>> polling;
+        private volatile @Nullable Thread handling;
         private volatile boolean stopped;
+        private boolean hasFailed;
 
         QueueWorker(WorkQueue queue, ItemHandler handler) {
             this.queue = queue;
@@ -65,6 +78,10 @@ public final class WorkerPool implements AutoCloseable {
 
         CompletableFuture<Void> ended() {
             return ended.copy();
+        }
+
+        boolean isHandlingOnThisThread() {
+            return Thread.currentThread().equals(handling);
         }
 
         void takeNext() {
@@ -89,14 +106,16 @@ public final class WorkerPool implements AutoCloseable {
             if (stopped || queue.isClosed()) {
                 ended.complete(null);
             } else if (failure == null) {
+                hasFailed = false;
                 takeNext();
             } else if (queue.session().isEnded()) {
                 ended.completeExceptionally(failure);
             } else {
                 LOG.log(
-                        Level.WARNING,
-                        "no item can be taken from the queue now; the worker retries in a second",
+                        hasFailed ? Level.DEBUG : Level.WARNING,
+                        "no item can be taken from the queue now; the worker tries again each second",
                         failure);
+                hasFailed = true;
                 CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS, thread)
                         .execute(this::takeNext);
             }
@@ -123,11 +142,14 @@ public final class WorkerPool implements AutoCloseable {
         /** Returns the reason of a failure, or null. */
         // Whatever a handler throws is a failure of its item, not of the worker.
         private @Nullable String handle(ClaimedItem claim) {
+            handling = Thread.currentThread();
             try {
                 handler.handle(claim);
                 return null;
             } catch (Throwable failure) {
                 return failure.toString();
+            } finally {
+                handling = null;
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.pharos.recipes.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -87,6 +89,36 @@ final class WorkQueueTest {
                 .join();
 
         assertThat(takeAll()).containsExactly("b", "c", "d");
+    }
+
+    @Test
+    void an_item_that_is_claimed_while_its_pool_closes_keeps_its_attempt() throws InterruptedException {
+        List<Long> attempts = new CopyOnWriteArrayList<>();
+        for (int round = 0; round < 20; round++) {
+            queue.add("item");
+            try (Session own = Session.open(client, TTL)) {
+                WorkerPool pool = WorkQueue.of(own, name).startWorkers(1, item -> attempts.add(item.attempts()));
+                queue.sizes();
+                pool.close();
+            }
+            queue.poll(Duration.ZERO).ifPresent(item -> {
+                attempts.add(item.attempts());
+                item.ack();
+            });
+        }
+
+        assertThat(attempts).hasSize(20).containsOnly(1L);
+    }
+
+    @Test
+    void a_handler_that_closes_its_own_pool_fails_instead_of_waiting() {
+        CompletableFuture<WorkerPool> pool = new CompletableFuture<>();
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+        pool.complete(queue.startWorkers(1, item -> thrown.complete(catchThrowable(pool.join()::close))));
+        queue.add("stop");
+
+        assertThat(thrown.join()).hasMessageContaining("use closeAsync");
+        pool.join().close();
     }
 
     @Test
