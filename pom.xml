@@ -72,14 +72,9 @@
     <errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${generated} -Xep:InvalidBlockTag:OFF</errorprone>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
 
-    <!-- Selects tests by their tags; see docs/internals/testing.md. -->
-    <chosen.tests>!long &amp; !nightly &amp; !campaign</chosen.tests>
-    <!-- The servers for tests with @EveryServer: pharos, all, or those that the ordinary run leaves remaining. -->
-    <test.servers>pharos</test.servers>
-    <!-- Properties that are empty reach the tests as "not set". -->
-    <test.memory>-Xmx1500m</test.memory>
-    <!-- Most tests end before the optimizing compiler pays off, and spend much of their time loading classes. The
-         nightly ones run with the JVM's defaults. -->
+    <!-- The only selection of tests: a JUnit tag expression. See docs/internals/testing.md. -->
+    <tests>!long &amp; !nightly</tests>
+    <!-- Most tests end before the optimizing compiler pays off, and spend much of their time loading classes. -->
     <test.jvm>
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
@@ -87,15 +82,7 @@
          The long and nightly tests get a third one, because they mostly wait for processes and expiring leases. -->
     <test.forks>2</test.forks>
     <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
-    <tests.left.out>
-      Not run: the long tests (mvn -Pfull verify), the static checks (mvn -Pchecks compile), and .ci/nightly.
-    </tests.left.out>
     <maven.test.skip>false</maven.test.skip>
-    <campaign>false</campaign>
-    <seeds />
-    <scenarios.rewrite />
-    <simulation.seed />
-    <simulation.steps />
 
     <!-- Libraries -->
     <jspecify.version>1.0.1</jspecify.version>
@@ -378,20 +365,15 @@
           <configuration>
             <argLine>
               "@${maven.multiModuleProjectDirectory}/bin/libexec/jvm.options" -ea -Dio.netty.leakDetection.level=simple
-              ${test.memory} ${test.jvm}
+              -Xmx1500m ${test.jvm}
             </argLine>
             <forkCount>${test.forks}</forkCount>
-            <groups>${chosen.tests}</groups>
+            <groups>${tests}</groups>
             <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
-              <pharos.test.servers>${test.servers}</pharos.test.servers>
+              <pharos.tests>${tests}</pharos.tests>
               <pharos.test.records>${test.records}</pharos.test.records>
-              <pharos.simulation.campaign>${campaign}</pharos.simulation.campaign>
-              <pharos.simulation.seeds>${seeds}</pharos.simulation.seeds>
-              <pharos.simulation.seed>${simulation.seed}</pharos.simulation.seed>
-              <pharos.simulation.steps>${simulation.steps}</pharos.simulation.steps>
-              <pharos.scenarios.rewrite>${scenarios.rewrite}</pharos.scenarios.rewrite>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -537,22 +519,29 @@
   </build>
 
   <profiles>
-    <!-- mvn -Pfull verify: runs the long tests, which "mvn verify" leaves out. -->
+    <!-- mvn -Plong verify: runs the long tests, and the tests with @EveryServer against etcd. -->
     <profile>
-      <id>full</id>
+      <id>long</id>
       <modules>
         <module>testing/spring-apps</module>
         <module>testing/spring-tests</module>
       </modules>
       <properties>
-        <chosen.tests>(long | every-server) &amp; !nightly &amp; !campaign</chosen.tests>
-        <tests.left.out>Not run: the ordinary tests (mvn verify), the static checks, and .ci/nightly.</tests.left.out>
-        <test.servers>remaining</test.servers>
+        <tests>(long | every-server) &amp; !nightly</tests>
         <test.forks>3</test.forks>
       </properties>
     </profile>
 
-    <!-- mvn -Pnightly verify: runs the tests that take too long for each change; see .ci/nightly. -->
+    <!-- mvn -Pcore verify: runs the core suites with the optimizing compiler, which exposes more data races. -->
+    <profile>
+      <id>core</id>
+      <properties>
+        <tests>core &amp; !etcd</tests>
+        <test.jvm />
+      </properties>
+    </profile>
+
+    <!-- mvn -Pnightly verify: runs the nightly tests. -->
     <profile>
       <id>nightly</id>
       <modules>
@@ -561,15 +550,24 @@
         <module>testing/spring-tests</module>
       </modules>
       <properties>
-        <chosen.tests>nightly &amp; !campaign</chosen.tests>
-        <tests.left.out>Not run: the ordinary tests (mvn verify), and the long ones (mvn -Pfull verify).</tests.left.out>
-        <test.servers>all</test.servers>
+        <tests>nightly</tests>
         <test.forks>3</test.forks>
-        <test.jvm />
       </properties>
     </profile>
 
-    <!-- With -Dtest=..., the named test classes run even if they are long. -->
+    <!-- mvn -Pcampaigns test: runs the long forms of the randomized tests. -Dpharos.campaign=FACTOR scales them. -->
+    <profile>
+      <id>campaigns</id>
+      <properties>
+        <tests>campaign</tests>
+        <pharos.campaign>1</pharos.campaign>
+        <!-- The timeouts of the tests are meant for their short forms. -->
+        <test.jvm>-Dpharos.campaign=${pharos.campaign} -Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
+        <test.forks>3</test.forks>
+      </properties>
+    </profile>
+
+    <!-- mvn test -Dtest=CLASS: runs the named tests, whatever their tags are. -->
     <profile>
       <id>named-tests</id>
       <activation>
@@ -578,10 +576,7 @@
         </property>
       </activation>
       <properties>
-        <chosen.tests>!campaign</chosen.tests>
-        <tests.left.out>Only the named tests have run.</tests.left.out>
-        <test.servers>all</test.servers>
-        <test.jvm />
+        <tests>any() | none()</tests>
       </properties>
     </profile>
 
@@ -813,25 +808,6 @@
             </executions>
           </plugin>
         </plugins>
-      </build>
-    </profile>
-
-    <!-- mvn -pl raft -Psimulation test -Dseeds=5000: runs only the long simulation campaign. -->
-    <profile>
-      <id>simulation</id>
-      <properties>
-        <campaign>true</campaign>
-        <seeds>1000</seeds>
-        <chosen.tests>campaign</chosen.tests>
-        <test.jvm />
-        <!-- The module with the campaign sets this to false. -->
-        <maven.test.skip>true</maven.test.skip>
-        <lint>none</lint>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-      </properties>
-      <build>
-        <!-- A separate folder, so that the normal build doesn't reuse classes that have warnings. -->
-        <directory>${project.basedir}/target/simulation</directory>
       </build>
     </profile>
   </profiles>

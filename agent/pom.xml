@@ -15,10 +15,6 @@
   <name>Pharos Agent</name>
   <description>A process for each machine: an etcd endpoint, DNS for services, and registration for other programs.</description>
 
-  <properties>
-    <suite.phase>none</suite.phase>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pharos</groupId>
@@ -99,11 +95,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-suite</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <scope>test</scope>
@@ -126,32 +117,6 @@
             <element>${project.basedir}/../client/target/test-classes</element>
           </additionalClasspathElements>
         </configuration>
-        <!-- A suite has no tags, so that class has an execution of its own. -->
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludes>
-                <exclude>**/ThroughTheAgentTest.java</exclude>
-                <exclude>**/*$*</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>through-the-agent</id>
-            <phase>${suite.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <test>ThroughTheAgentTest</test>
-              <groups>${suite.tests}</groups>
-              <systemPropertyVariables>
-                <pharos.test.servers>${suite.servers}</pharos.test.servers>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <!-- The folder that bin/pharos agent starts from. The manifest of our jar lists the others. -->
       <plugin>
@@ -186,23 +151,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <properties>
-        <suite.phase>test</suite.phase>
-        <suite.tests>!long &amp; !nightly</suite.tests>
-        <suite.servers>pharos</suite.servers>
-      </properties>
-    </profile>
-    <profile>
-      <id>nightly</id>
-      <properties>
-        <suite.phase>test</suite.phase>
-        <suite.tests>!campaign</suite.tests>
-        <suite.servers>all</suite.servers>
-      </properties>
-    </profile>
-  </profiles>
 </project>

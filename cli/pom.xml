@@ -111,6 +111,12 @@
       <artifactId>pharos-server</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The recovery runbook is followed while a real agent runs. -->
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-agent</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-testkit</artifactId>
@@ -164,19 +170,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The runbooks are followed beside a real agent. Other builds needn't wait for that module. -->
-    <profile>
-      <id>nightly</id>
-      <dependencies>
-        <dependency>
-          <groupId>dev.pharos</groupId>
-          <artifactId>pharos-agent</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -79,6 +79,12 @@
       <property name="ignoreComments" value="true"/>
       <property name="message" value="Tests do not sleep: wait for the condition, or drive the clock."/>
     </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="NoSilentSkip"/>
+      <property name="format" value="\bAssumptions\b|@(Disabled|EnabledIf)"/>
+      <property name="ignoreComments" value="true"/>
+      <property name="message" value="Skip a test only through Prerequisites, which fails in CI if a program is missing."/>
+    </module>
   </module>
 
   <!-- Exceptions for some kinds of files -->

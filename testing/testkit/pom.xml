@@ -67,7 +67,7 @@
               <cleanupDaemonThreads>false</cleanupDaemonThreads>
               <arguments>
                 <argument>${test.records}</argument>
-                <argument>${tests.left.out}</argument>
+                <argument>${tests}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Campaigns;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsulDifferentialTest {
     private static final Set<String> INDEXES = Set.of("CreateIndex", "ModifyIndex");
 
-    private final long seed = Long.getLong("pharos.seed", System.nanoTime());
+    private final long seed = Campaigns.seed(System.nanoTime());
     private final Random random = new Random(seed);
     private final ApiClient theirs = ApiClient.consul();
     private final ApiClient ours = ApiClient.consul();
@@ -52,7 +53,7 @@ final class ConsulDifferentialTest {
                         .isNotEmpty());
                 // The agent shows the checks of its node only while that has an instance.
                 both("PUT", "agent/service/register", "{'Name':'first'}");
-                for (int round = 0; round < Integer.getInteger("pharos.differential.rounds", 1000); round++) {
+                for (int round = 0; round < 1000; round++) {
                     change();
                     IntStream.range(0, 6).forEach(each -> read(randomRead()));
                 }

@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -15,12 +16,10 @@ import java.util.Arrays;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -315,17 +314,10 @@ class DnsTest {
                 .isEqualTo(3);
         jndi.close();
 
-        Optional<String> dig = TestAgent.findProgram("dig");
-        Assumptions.assumeTrue(dig.isPresent(), "the rest needs dig: apt-get install bind9-dnsutils");
+        String dig = Prerequisites.program("dig").toString();
         for (String transport : List.of("+tcp", "+notcp")) {
             assertThat(TestAgent.run(
-                            dig.get(),
-                            "@127.0.0.1",
-                            "-p",
-                            "" + dns.dnsPort(),
-                            transport,
-                            "v2.orders.service.pharos",
-                            "SRV"))
+                            dig, "@127.0.0.1", "-p", "" + dns.dnsPort(), transport, "v2.orders.service.pharos", "SRV"))
                     .contains("status: NOERROR", "1 100 80 0a000001.addr.dc1.pharos.", "10.0.0.1");
         }
     }

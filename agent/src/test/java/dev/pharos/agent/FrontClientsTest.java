@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,7 @@ final class FrontClientsTest {
 
     private Process launch(String program, String... arguments) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
-                        Stream.concat(Stream.of(TestAgent.requireProgram(program)), Stream.of(arguments))
+                        Stream.concat(Stream.of(Prerequisites.program(program).toString()), Stream.of(arguments))
                                 .toList())
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
@@ -193,10 +193,10 @@ final class FrontClientsTest {
     }
 
     private static void requirePython(String module) throws Exception {
-        Assumptions.assumeTrue(
-                TestAgent.run(TestAgent.requireProgram("python3"), "-c", "import " + module)
+        Prerequisites.require(
+                TestAgent.run(Prerequisites.program("python3").toString(), "-c", "import " + module)
                         .isEmpty(),
-                "this test needs " + module + " for python3");
+                "the Python module " + module);
     }
 
     /** Each registers itself, prints the instances, and prints them again when a second one has come. */

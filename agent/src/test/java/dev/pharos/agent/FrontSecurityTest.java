@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Campaigns;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -200,10 +201,11 @@ final class FrontSecurityTest {
 
     /** Mutates valid requests. Each must get an answer that was meant, and all lists must stay readable. */
     @Test
+    @Tag("campaign")
     void no_request_causes_a_failure() {
-        long seed = Long.getLong("pharos.seed", 1);
+        long seed = Campaigns.seed(1);
         Random random = new Random(seed);
-        for (int round = 0; round < Integer.getInteger("pharos.fuzz.rounds", 1500); round++) {
+        for (int round = 0; round < Campaigns.length(1_500, 20_000); round++) {
             List<String> request =
                     List.of(VALID.get(random.nextInt(VALID.size())).split(" ", 3));
             boolean hasBody = request.size() > 2;

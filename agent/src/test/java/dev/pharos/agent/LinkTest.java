@@ -4,7 +4,6 @@ import static dev.pharos.agent.TestAgent.await;
 import static dev.pharos.agent.TestSite.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
@@ -15,6 +14,7 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.registry.SiteKeys;
@@ -390,8 +390,9 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("etcd")
     void it_imports_from_etcd_over_tls_with_a_user_that_only_reads() throws Exception {
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        EtcdProcess.requireInstalled();
         TestCertificate certificate = TestCertificate.create(folder, "etcd");
         String url = EtcdProcess.freeUrl().replace("http:", "https:");
         try (EtcdProcess etcd = EtcdProcess.builder(Files.createDirectory(folder.resolve("etcd")))
@@ -411,10 +412,8 @@ final class LinkTest {
                         .builder()
                         .build()) {
             await(() -> root.kv().put("config/colour", "red"));
-            String etcdctl = "ETCDCTL_API=3 " + EtcdProcess.program().resolveSibling("etcdctl") + " --endpoints=" + url
+            String etcdctl = "ETCDCTL_API=3 " + Prerequisites.program("/usr/bin/etcdctl") + " --endpoints=" + url
                     + " --cacert=" + certificate.file();
-            assumeTrue(
-                    Files.isExecutable(EtcdProcess.program().resolveSibling("etcdctl")), "etcdctl is not beside etcd");
             assertThat(TestAgent.run("sh", "-c", """
                     e() { %s "$@"; }
                     e user add root:secret && e role add root && e user grant-role root root &&

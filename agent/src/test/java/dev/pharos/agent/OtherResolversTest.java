@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,10 +107,10 @@ class OtherResolversTest {
     @Test
     @Tag("long")
     void glibc_resolves_a_service(@TempDir Path folder) throws Exception {
-        Assumptions.assumeTrue(
+        Prerequisites.require(
                 TestAgent.run("sh", "-c", "unshare -rnm ip link set lo up && echo works")
                         .contains("works"),
-                "this test needs user namespaces, unshare and ip");
+                "user namespaces and the programs unshare and ip");
         TestAgent agent = TestAgent.in(folder);
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint())) {

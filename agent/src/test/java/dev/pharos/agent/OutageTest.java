@@ -4,7 +4,6 @@ import static dev.pharos.agent.RawClient.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.client.Client;
@@ -100,9 +99,10 @@ class OutageTest {
     }
 
     @Test
+    @Tag("etcd")
     void reads_and_dns_go_on_while_etcd_is_killed_under_load_and_a_watch_resumes_exactly(@TempDir Path data)
             throws Exception {
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        EtcdProcess.requireInstalled();
         TestAgent agent = TestAgent.in(data);
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(data.resolve("etcd")));
                 AgentLifecycle running = new AgentLifecycle();

@@ -11,6 +11,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.ServerProcesses;
 import dev.pharos.wire.error.EtcdError;
@@ -41,12 +42,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(900)
 @Tag("nightly")
+@Tag("campaign")
 final class SiteFaultsTest {
     private static final String PREFIX = "config/";
     private static final int FAULTS = 8;
-    private static final int ROUNDS = Integer.getInteger("pharos.sites.rounds", 3 * FAULTS);
+    private static final int ROUNDS = Campaigns.length(FAULTS, 3 * FAULTS);
 
-    private final long seed = Long.getLong("pharos.seed", System.nanoTime());
+    private final long seed = Campaigns.seed(1);
     private final Random random = new Random(seed);
     private final List<Line> lines = new ArrayList<>();
     private final Map<TestSite, ServerProcesses> members = new HashMap<>();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -20,13 +21,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Assumptions;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -167,25 +166,10 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
         return output;
     }
 
-    static Optional<String> findProgram(String name) {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .map(dir -> Path.of(dir, name))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst();
-    }
-
-    /** Skips the test if a program is missing. */
-    static String requireProgram(String name) {
-        Optional<String> program = findProgram(name);
-        Assumptions.assumeTrue(program.isPresent(), "this test needs " + name + " in PATH; .ci/nightly installs it");
-        return program.get();
-    }
-
     /** Starts Consul 1.7, on a node with the same name as the agent's. */
     static Process startConsul(Path folder, int dnsPort, int httpPort) throws IOException {
         return new ProcessBuilder(
-                        requireProgram("consul"),
+                        Prerequisites.program("consul").toString(),
                         "agent",
                         "-dev",
                         "-node=box",

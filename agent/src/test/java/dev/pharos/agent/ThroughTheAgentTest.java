@@ -1,27 +1,94 @@
 package dev.pharos.agent;
 
-import org.junit.platform.suite.api.SelectClasses;
-import org.junit.platform.suite.api.SelectPackages;
-import org.junit.platform.suite.api.Suite;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
+
+import dev.pharos.testkit.selection.Campaigns;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /**
- * Runs the tests of the API contract, of other people's clients and of our own client with an agent between them and
- * their servers; see {@link TestProxy.FollowingAll}. The client's tests run against Pharos and against etcd.
+ * Runs tests of the server and of the client with an agent between them and their servers; see {@link
+ * TestProxy.FollowingAll}. This class launches them itself, because a JUnit {@code @Suite} can't have tags of its own.
  */
-@Suite(failIfNoTests = false)
-@SelectPackages("dev.pharos.server.contract")
-@SelectClasses(
-        names = {
-            "dev.pharos.server.blackbox.JetcdTest",
-            "dev.pharos.server.blackbox.EtcdctlTest",
-            "dev.pharos.server.security.TenantIsolationTest",
-            "dev.pharos.client.kv.KvTest",
-            "dev.pharos.client.kv.ScanTest",
-            "dev.pharos.client.lease.LeasesTest",
-            "dev.pharos.client.rpc.LocksAndElectionsTest",
-            "dev.pharos.client.watch.WatchAuthTokenTest",
-            "dev.pharos.client.watch.WatchHistoryTest",
-            "dev.pharos.client.watch.WatchResumptionTest",
-            "dev.pharos.client.watch.WatcherTest"
-        })
-final class ThroughTheAgentTest {}
+final class ThroughTheAgentTest {
+    static List<DiscoverySelector> clientTests() {
+        return List.of(
+                selectPackage("dev.pharos.server.contract"),
+                selectClass("dev.pharos.server.blackbox.JetcdTest"),
+                selectClass("dev.pharos.server.blackbox.EtcdctlTest"),
+                selectClass("dev.pharos.client.kv.KvTest"),
+                selectClass("dev.pharos.client.kv.ScanTest"),
+                selectClass("dev.pharos.client.lease.LeasesTest"),
+                selectClass("dev.pharos.client.rpc.LocksAndElectionsTest"),
+                selectClass("dev.pharos.client.watch.WatchAuthTokenTest"),
+                selectClass("dev.pharos.client.watch.WatchHistoryTest"),
+                selectClass("dev.pharos.client.watch.WatchResumptionTest"),
+                selectClass("dev.pharos.client.watch.WatcherTest"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clientTests")
+    @Tag("long")
+    void clients_see_the_same_api_as_on_a_member(DiscoverySelector tests) {
+        assertPasses(tests, "!etcd");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clientTests")
+    @Tag("nightly")
+    void clients_see_the_same_api_as_on_etcd(DiscoverySelector tests) {
+        assertPasses(tests, "etcd | every-server");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("campaign")
+    void a_flood_harms_only_its_sender() {
+        assertPasses(
+                selectClass("dev.pharos.server.security.TenantIsolationTest"),
+                Campaigns.isRunning() ? "campaign" : "long");
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("campaign")
+    void misuse_of_grpc_does_not_affect_other_clients() {
+        assertPasses(
+                selectMethod(
+                        "dev.pharos.server.hostile.AttackTest",
+                        "misuse_of_grpc_does_not_affect_other_clients",
+                        "dev.pharos.server.hostile.Attack"),
+                "long");
+    }
+
+    private static void assertPasses(DiscoverySelector tests, String tagExpression) {
+        SummaryGeneratingListener listener = new SummaryGeneratingListener();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(tests)
+                                .filters(TagFilter.includeTags(tagExpression))
+                                .configurationParameter("pharos.tests", tagExpression)
+                                .build(),
+                        listener);
+        TestExecutionSummary summary = listener.getSummary();
+        StringWriter failures = new StringWriter();
+        summary.printFailuresTo(new PrintWriter(failures), 40);
+        assertThat(summary.getTotalFailureCount()).as(failures.toString()).isZero();
+        assertThat(summary.getTestsFoundCount()).as("tests found by %s", tests).isPositive();
+    }
+}

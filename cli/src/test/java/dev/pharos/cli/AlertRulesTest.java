@@ -36,7 +36,7 @@ final class AlertRulesTest {
     @Test
     @Tag("nightly")
     void promtool_finds_each_alert_firing_when_it_should() throws Exception {
-        RealPrometheus.assumeInstalled();
+        RealPrometheus.requireInstalled();
         Process promtool = new ProcessBuilder("promtool", "test", "rules", CASES.toString())
                 .redirectErrorStream(true)
                 .start();

@@ -63,7 +63,7 @@ final class IncidentsTest {
 
     @BeforeEach
     void start() throws Exception {
-        RealPrometheus.assumeInstalled();
+        RealPrometheus.requireInstalled();
         site = new OperatedCluster(folder.resolve("data"), 3, "--quota-backend-bytes=" + (64 << 20)).withUsers();
         site.addUser("orders", "locks/");
         site.addUser("reports", "jobs/");

@@ -1,12 +1,12 @@
 package dev.pharos.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A Prometheus that scrapes some members and has our alert rules, on a clock whose minutes last six seconds. */
 final class RealPrometheus implements AutoCloseable {
@@ -28,15 +27,12 @@ final class RealPrometheus implements AutoCloseable {
     private final String url = "http://127.0.0.1:" + FreePort.next();
     private final Process process;
 
-    static void assumeInstalled() {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":", -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "promtool"))),
-                "Prometheus is not installed");
+    static void requireInstalled() {
+        Prerequisites.program("promtool");
     }
 
     RealPrometheus(Path folder, List<String> targets) throws IOException {
-        assumeInstalled();
+        requireInstalled();
         Files.createDirectories(folder);
         Files.writeString(
                 folder.resolve("alerts.yaml"),

@@ -1,13 +1,13 @@
 package dev.pharos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -76,9 +76,9 @@ final class RegisterProcessTest {
 
     @Test
     void a_command_is_registered_when_it_listens_and_drained_before_it_ends() throws IOException, InterruptedException {
-        assumeTrue(
+        Prerequisites.appliesOnlyIf(
                 exitCode(new ProcessBuilder("/bin/sh", "-c", "kill -HUP $$").start()) != 0,
-                "skipped: SIGHUP is ignored, as under nohup");
+                "SIGHUP is ignored, as under nohup.");
         int port = FreePort.next();
         String name = "orders/10.0.0.7:" + port;
         Process process = start(

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * An etcd cluster of separate processes. Uses the program that {@code -Dpharos.etcd=FILE} names, or the installed one.
@@ -33,7 +32,7 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Starts members with empty data and returns when they serve. Skips the test if there is no etcd. */
     public static RealEtcd start(Path folder, int members) {
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
+        EtcdProcess.requireInstalled();
         RealEtcd etcd = new RealEtcd(folder, members);
         try (Client client = Client.connect(etcd.clients.toArray(new String[0]))) {
             client.rpc().kv().range(Requests.range("a"), Requests.TIMEOUT).join();

@@ -1,14 +1,11 @@
 package dev.pharos.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pharos.haproxy.rig.RealHaproxy;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The installed HAProxy. Tests that need it are skipped if there is none. */
 public final class HaproxyProgram {
@@ -16,12 +13,7 @@ public final class HaproxyProgram {
 
     /** Returns the path of HAProxy; skips the test if it isn't installed. */
     public static String path() {
-        Optional<Path> found = Stream.of("/usr/sbin", "/usr/local/sbin", "/usr/bin", "/usr/local/bin")
-                .map(folder -> Path.of(folder, "haproxy"))
-                .filter(Files::isExecutable)
-                .findFirst();
-        assumeTrue(found.isPresent(), "haproxy is not installed");
-        return found.orElseThrow().toString();
+        return RealHaproxy.program().toString();
     }
 
     /** Validates a configuration. Fails with HAProxy's output if there is an error or a warning. */

@@ -1,13 +1,12 @@
 package dev.pharos.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.samples.demo.Demo;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,7 @@ final class DemoTest {
 
     @Test
     void no_call_through_haproxy_fails() throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(Path.of("/usr/sbin/haproxy")), "HAProxy is not installed at /usr/sbin/haproxy");
+        Prerequisites.program("/usr/sbin/haproxy");
         Process demo = demo("--haproxy", "--plain", "--rounds", "1");
         List<String> output = linesOf(demo);
         assertThat(output)

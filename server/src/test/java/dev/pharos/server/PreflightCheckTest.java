@@ -3,7 +3,6 @@ package dev.pharos.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.kvstore.datadir.UnusableDataDirException;
 import dev.pharos.server.config.ConfigReader;
@@ -14,6 +13,7 @@ import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,7 +59,7 @@ class PreflightCheckTest {
     /** Runs the program like a user does and checks its last log line. */
     @Test
     void a_port_in_use_is_reported_with_its_process_before_anything_is_written() throws Exception {
-        assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "there is no /proc to look into");
+        Prerequisites.appliesOnlyIf(Files.isReadable(Path.of("/proc/net/tcp")), "This platform has no /proc.");
         Path dir = folder.resolve("new");
         try (ServerSocket inUse = taken()) {
             String url = "http://127.0.0.1:" + inUse.getLocalPort();

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.cli.etcdutl.EtcdutlRun;
 import dev.pharos.cli.golden.EtcdctlProgram;
 import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +38,7 @@ final class ShellCompletionTest {
     }
 
     private String run(String shell, String script, String... options) throws IOException, InterruptedException {
-        Path program = Path.of("/usr/bin", shell);
-        Assumptions.assumeTrue(Files.isExecutable(program), "skipped: " + program + " is not installed");
+        Path program = Prerequisites.program(shell);
         Path file = Files.writeString(directory.resolve("script"), script);
         Path output = directory.resolve("said");
         List<String> command = new ArrayList<>(List.of(program.toString()));
@@ -91,6 +91,7 @@ final class ShellCompletionTest {
         "etcdctl completion z, zsh",
         "etcdutl snapshot re, restore",
     })
+    @Tag("long")
     void fish_completes_commands_and_flags(String line, String expected) throws Exception {
         String tool = line.substring(0, line.indexOf(' '));
         String words = script(tool, "fish") + "complete -C '" + line + "'\n";
@@ -101,6 +102,7 @@ final class ShellCompletionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"bash", "zsh", "fish"})
+    @Tag("long")
     void a_shell_accepts_its_script(String shell) throws Exception {
         for (String tool : PROGRAMS) {
             assertThat(run(shell, script(tool, shell), "-n")).isEmpty();

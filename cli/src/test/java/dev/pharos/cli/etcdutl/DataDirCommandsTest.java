@@ -3,6 +3,8 @@ package dev.pharos.cli.etcdutl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,8 +84,9 @@ class DataDirCommandsTest {
     }
 
     @Test
+    @Tag("etcd")
     void a_running_etcd_is_rejected_and_a_stopped_one_defragmented() throws Exception {
-        RunningEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         TestMember member = TestMember.named("m");
         Map<Long, List<KeyValue>> before;
         try (RunningEtcd running = RunningEtcd.start(member, data(), "--initial-cluster=" + member.initialCluster());
@@ -138,9 +140,10 @@ class DataDirCommandsTest {
     }
 
     @Test
+    @Tag("etcd")
     void a_snapshot_of_etcd_has_the_same_hash_as_its_member() throws Exception {
-        RunningEtcd.assumeInstalled();
-        Assumptions.assumeTrue(RunningEtcd.isNew(), "skipped: etcd before 3.6 counts other records");
+        EtcdProcess.requireInstalled();
+        Prerequisites.appliesOnlyIf(EtcdProcess.isAtLeast36(), "etcd before 3.6 counts other records.");
         TestMember member = TestMember.named("m");
         try (RunningEtcd running = RunningEtcd.start(member, data(), "--initial-cluster=" + member.initialCluster());
                 MemberClient client = member.endpoint()) {

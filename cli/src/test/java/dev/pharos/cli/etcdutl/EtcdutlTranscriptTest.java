@@ -7,6 +7,8 @@ import dev.pharos.cli.etcdutl.EtcdutlTranscript.CommandOutput;
 import dev.pharos.cli.etcdutl.console.ToolContext;
 import dev.pharos.cli.etcdutl.console.ToolLog;
 import dev.pharos.cli.output.ProgressLine;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -18,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,16 +29,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the output of {@code etcdutl} with transcripts, and the transcripts with the original tool.
- * {@code -Dpharos.etcdutl=PATH} sets the path of that tool, and {@code -Dpharos.transcripts.rewrite=true} records the
- * transcripts again.
+ * That tool is the one next to the program of {@code -Dpharos.etcd}. {@code -Dpharos.rewrite} records the transcripts
+ * again.
  */
 class EtcdutlTranscriptTest {
     private static final Path TRANSCRIPTS = Path.of("src/test/resources/etcdutl");
-    private static final Path ORIGINAL_TOOL = Path.of(System.getProperty("pharos.etcdutl", "/usr/bin/etcdutl"));
     /** Lines that release 3.6 doesn't have: one in the list of commands, and a warning. */
     private static final String ONLY_HERE = "(?m)^((! )?  backup  |! warn revisions go back).*\\n";
 
-    private static final boolean REWRITE = Boolean.getBoolean("pharos.transcripts.rewrite");
+    private static final boolean REWRITE = Boolean.getBoolean("pharos.rewrite");
 
     @TempDir
     private Path folder;
@@ -80,8 +81,11 @@ class EtcdutlTranscriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "hashkv", "restore", "folders", "usage"})
+    @Tag("nightly")
+    @Tag("etcd")
     void the_output_of_the_original_tool_matches_the_transcript(String name) throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(ORIGINAL_TOOL), "skipped: " + ORIGINAL_TOOL + " is not installed");
+        Prerequisites.appliesOnlyIf(
+                EtcdProcess.version().startsWith("3.6."), "The transcripts are those of etcdutl 3.6.");
         for (CommandOutput step :
                 EtcdutlTranscript.read(TRANSCRIPTS.resolve(name + ".txt")).steps()) {
             if (!step.differs()) {
@@ -93,7 +97,8 @@ class EtcdutlTranscriptTest {
     }
 
     private EtcdutlRun runOriginal(List<String> words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(ORIGINAL_TOOL.toString()));
+        List<String> command =
+                new ArrayList<>(List.of(EtcdProcess.restoreProgram().toString()));
         command.addAll(words);
         Path out = folder.resolve("real.out");
         Path err = folder.resolve("real.err");

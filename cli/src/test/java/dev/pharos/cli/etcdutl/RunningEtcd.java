@@ -3,6 +3,7 @@ package dev.pharos.cli.etcdutl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** An etcd server as a process: the installed one, or that of {@code -Dpharos.etcd}. */
 final class RunningEtcd implements AutoCloseable {
@@ -21,15 +21,6 @@ final class RunningEtcd implements AutoCloseable {
 
     private RunningEtcd(EtcdProcess process) {
         this.process = process;
-    }
-
-    static void assumeInstalled() {
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
-    }
-
-    /** Whether it is release 3.6 or later. */
-    static boolean isNew() {
-        return EtcdProcess.isAtLeast36();
     }
 
     static RunningEtcd start(TestMember member, Path data, String... flags) {
@@ -53,7 +44,6 @@ final class RunningEtcd implements AutoCloseable {
     /** Runs {@code snapshot restore} of the tool for this release. Skips the test if it isn't installed. */
     static void restore(String... arguments) throws IOException, InterruptedException {
         Path program = EtcdProcess.restoreProgram();
-        Assumptions.assumeTrue(Files.isExecutable(program), "skipped: " + program + " is not installed");
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of("snapshot", "restore"));
         command.addAll(List.of(arguments));
@@ -61,7 +51,7 @@ final class RunningEtcd implements AutoCloseable {
     }
 
     private static List<String> oldTool() {
-        Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
+        Prerequisites.program(ETCDCTL.toString());
         return List.of("/usr/bin/env", "ETCDCTL_API=3", ETCDCTL.toString());
     }
 

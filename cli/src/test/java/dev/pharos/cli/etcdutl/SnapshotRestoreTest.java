@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DataDirContent;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restores snapshots of Pharos and etcd, with this tool and the original one, and starts both servers on them. */
 @Timeout(300)
 @Tag("long")
+@Tag("etcd")
 class SnapshotRestoreTest {
     @TempDir
     private Path directory;
@@ -45,7 +47,7 @@ class SnapshotRestoreTest {
     }
 
     private Saved saveFromEtcd() throws IOException, InterruptedException {
-        RunningEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         TestMember old = TestMember.named("old");
         try (RunningEtcd running =
                         RunningEtcd.start(old, directory.resolve("old"), "--initial-cluster=" + old.initialCluster());
@@ -115,7 +117,7 @@ class SnapshotRestoreTest {
 
     @Test
     void a_pharos_snapshot_is_restored_for_etcd() throws Exception {
-        RunningEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         Saved saved = saveFromPharos();
         Path data = directory.resolve("data");
         restore(saved, data);
@@ -140,7 +142,7 @@ class SnapshotRestoreTest {
 
     @Test
     void the_original_tool_restores_a_pharos_snapshot_for_etcd() throws Exception {
-        RunningEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         Saved saved = saveFromPharos();
         Path data = directory.resolve("data");
         restoreByRealTool(saved, data, member.initialCluster());
@@ -201,7 +203,7 @@ class SnapshotRestoreTest {
 
     @Test
     void users_and_roles_survive_restores_from_etcd_to_pharos_and_back() throws Exception {
-        RunningEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         Path first = directory.resolve("first.db");
         Path second = directory.resolve("second.db");
         TestMember old = TestMember.named("old");
@@ -278,7 +280,7 @@ class SnapshotRestoreTest {
             assertThat(running).isNotNull();
             assertRaised(saved, client);
         }
-        RunningEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         try (RunningEtcd running = RunningEtcd.start(member, twin, "--initial-cluster=" + member.initialCluster());
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();

@@ -9,6 +9,8 @@ import dev.pharos.client.TlsOptions;
 import dev.pharos.client.TlsOptions.Verification;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -33,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Compares the output of {@code etcdctl} with golden files, which were recorded with the original tool.
  * {@code -Dpharos.etcdctl=FILE} runs another program instead of this one, for example the original tool. Together with
- * {@code -Dgolden.rewrite=true}, it records the files again.
+ * {@code -Dpharos.rewrite}, it records the files again.
  */
 @Timeout(300)
 @Tag("long")
@@ -135,8 +137,9 @@ final class GoldenTest {
 
     /** The messages contain the TLS alerts of a Go server. */
     @Test
+    @Tag("etcd")
     void tls_errors_are_printed_as_by_etcdctl() throws IOException, InterruptedException {
-        RealEtcd.assumeRecent();
+        Prerequisites.appliesOnlyIf(EtcdProcess.isAtLeast36(), "The golden file has the messages of etcd 3.6.");
         TestCertificate server = TestCertificate.create(folder, "server");
         TestCertificate client = TestCertificate.create(folder, "client");
         TestCertificate.create(folder, "stranger");
@@ -164,7 +167,7 @@ final class GoldenTest {
         Path file = FOLDER.resolve(name + ".txt");
         String expected = GoldenTranscript.read(file);
         String actual = new GoldenTranscript(program(), names, actions).replay(expected);
-        if (Boolean.getBoolean("golden.rewrite")) {
+        if (Boolean.getBoolean("pharos.rewrite")) {
             Files.writeString(file, actual);
         }
         assertThat(actual).isEqualTo(expected);

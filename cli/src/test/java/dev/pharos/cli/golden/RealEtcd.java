@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 
 /** An etcd server as a process: the installed one, or that of {@code -Dpharos.etcd=FILE}. */
 final class RealEtcd implements AutoCloseable {
@@ -24,14 +23,6 @@ final class RealEtcd implements AutoCloseable {
         this.process = process;
         this.endpoint = endpoint;
         this.tls = tls;
-    }
-
-    /** Skips the test unless etcd 3.6 or later is installed, whose messages the golden files contain. */
-    static void assumeRecent() {
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
-        Assumptions.assumeTrue(
-                EtcdProcess.isAtLeast36(),
-                "skipped: " + EtcdProcess.program() + " is older than 3.6; name another with -Dpharos.etcd=FILE");
     }
 
     /** Starts a server that requires TLS, and checks it with a client that has these options. */

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import dev.pharos.cli.launch.ClusterShell.Row;
 import dev.pharos.cli.launch.Launcher.Ended;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class ClusterCommandTest {
 
     @BeforeEach
     void needs_bash() {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "the script needs /bin/bash");
+        Prerequisites.program("/bin/bash");
     }
 
     private static Ended done(Ended ended) {
@@ -40,7 +40,7 @@ class ClusterCommandTest {
     @Test
     void a_secure_cluster_needs_tls_and_a_user_also_after_it_has_grown() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
-            Assumptions.assumeTrue(shell.shell("hash curl").exitCode() == 0, "needs curl");
+            Prerequisites.program("curl");
             done(shell.run("start", "--secure", "1"));
             done(shell.run("add"));
             done(shell.run("add", "--learner"));

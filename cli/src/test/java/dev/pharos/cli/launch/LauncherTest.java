@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.cli.PharosProgram;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.cli.launch.Launcher.Started;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +28,7 @@ class LauncherTest {
 
     @BeforeEach
     void needs_a_shell() {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/sh")), "the launch script needs /bin/sh");
+        Prerequisites.program("/bin/sh");
     }
 
     private Path distribution() throws IOException {

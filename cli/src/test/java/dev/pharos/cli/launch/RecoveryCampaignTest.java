@@ -12,6 +12,8 @@ import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Campaigns;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,9 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
  * revisions must equal the cluster at those, and each round ends with a disaster that a {@link RecoveryJudge} watches.
  */
 @Tag("nightly")
+@Tag("campaign")
 class RecoveryCampaignTest {
-    private static final int ROUNDS = Integer.getInteger("pharos.recovery.rounds", 2);
-    private static final long SEED = Long.getLong("pharos.recovery.seed", 1);
+    private static final int ROUNDS = Campaigns.length(2, 6);
+    private static final long SEED = Campaigns.seed(1);
     private static final String BACKUP = "s3://backups/of/pharos";
     private static final String LEASE_WAIT = " --lease-wait 15s";
 
@@ -58,9 +60,9 @@ class RecoveryCampaignTest {
     }
 
     @Test
-    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    @Timeout(900)
     void every_revision_is_restored_and_tokens_and_watches_survive() throws Exception {
-        Assumptions.assumeTrue(SeaweedFs.program().isPresent(), "skipped: SeaweedFS is not installed");
+        Prerequisites.program("weed");
         key = " --encryption-key-file " + Files.writeString(folder.resolve("key"), "0123456789".repeat(4));
         try (SeaweedFs s3 = new SeaweedFs(folder.resolve("s3"));
                 ClusterShell opened = ClusterShell.in(folder)) {

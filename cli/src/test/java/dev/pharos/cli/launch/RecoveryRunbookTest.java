@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,9 +38,6 @@ class RecoveryRunbookTest {
 
     @BeforeEach
     void start() throws Exception {
-        Assumptions.assumeTrue(
-                getClass().getResource("/dev/pharos/agent/AgentMain.class") != null,
-                "skipped: the agent is only there with -Pnightly");
         shell = ClusterShell.in(folder);
         run("bin/pharos cluster start --secure -- --bcrypt-cost=4");
         judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(40));

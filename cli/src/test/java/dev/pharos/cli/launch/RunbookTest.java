@@ -7,6 +7,7 @@ import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,11 +34,11 @@ class RunbookTest {
 
     @BeforeEach
     void needs_bash() {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "the script needs /bin/bash");
+        Prerequisites.program("/bin/bash");
     }
 
-    private static void assumeEtcdctlInstalled() {
-        Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
+    private static void requireEtcdctl() {
+        Prerequisites.program(ETCDCTL.toString());
     }
 
     private static String follow(ClusterShell shell, String block) throws IOException, InterruptedException {
@@ -81,7 +81,7 @@ class RunbookTest {
 
     @Test
     void a_cluster_is_made_as_the_document_says() throws Exception {
-        assumeEtcdctlInstalled();
+        requireEtcdctl();
         try (ClusterShell shell = ClusterShell.in(folder)) {
             List<String> blocks = Runbook.cluster("A cluster");
             assertThat(blocks).hasSize(2);
@@ -142,9 +142,10 @@ class RunbookTest {
     }
 
     @Test
+    @Tag("etcd")
     void move_from_etcd_while_clients_work() throws Exception {
-        assumeEtcdctlInstalled();
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        requireEtcdctl();
+        EtcdProcess.requireInstalled();
         try (ClusterShell shell = ClusterShell.in(folder);
                 EtcdProcess etcd = EtcdProcess.start(folder)) {
             String put = IntStream.range(0, KEYS)
@@ -161,15 +162,15 @@ class RunbookTest {
     }
 
     @Test
+    @Tag("etcd")
     void move_back_to_etcd_while_clients_work() throws Exception {
-        assumeEtcdctlInstalled();
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        requireEtcdctl();
+        EtcdProcess.requireInstalled();
         Path program = EtcdProcess.program();
         try (ClusterShell shell = ClusterShell.in(folder)) {
             shell.set("PATH", program.getParent() + ":/usr/bin:/bin");
-            Assumptions.assumeTrue(
-                    follow(shell, "etcd --version").matches("(?s).*Version: 3\\.([6-9]|[1-9][0-9]).*"),
-                    "skipped: only etcd 3.6 or later takes members whose cluster has version 3.6");
+            Prerequisites.appliesOnlyIf(
+                    EtcdProcess.isAtLeast36(), "Only etcd 3.6 or later joins a cluster of version 3.6.");
             follow(shell, "bin/pharos cluster start 3");
             fill(shell, "m1");
             // The script retries until the members have been connected for long enough; etcdctl doesn't.

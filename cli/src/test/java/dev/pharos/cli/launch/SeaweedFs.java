@@ -2,14 +2,13 @@ package dev.pharos.cli.launch;
 
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A real S3 server on loopback, with one user and the bucket {@code backups}. */
 final class SeaweedFs implements AutoCloseable {
@@ -24,7 +23,7 @@ final class SeaweedFs implements AutoCloseable {
                 {"identities": [{"name": "backup", "actions": ["Admin", "Read", "Write", "List"],
                   "credentials": [{"accessKey": "id", "secretKey": "secret"}]}]}""");
         command.addAll(List.of(
-                program().orElseThrow().toString(),
+                Prerequisites.program("weed").toString(),
                 "server",
                 "-dir=" + folder,
                 "-ip=127.0.0.1",
@@ -41,13 +40,6 @@ final class SeaweedFs implements AutoCloseable {
                     List.of("-" + part + ".port=" + FreePort.next(), "-" + part + ".port.grpc=" + FreePort.next()));
         }
         start();
-    }
-
-    static Optional<Path> program() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .map(dir -> Path.of(dir, "weed"))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 
     Map<String, String> variables() {

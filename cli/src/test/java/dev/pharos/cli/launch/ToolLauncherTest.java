@@ -3,6 +3,7 @@ package dev.pharos.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +29,7 @@ final class ToolLauncherTest {
 
     @BeforeEach
     void needs_a_shell() {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/sh")), "the launch script needs /bin/sh");
+        Prerequisites.program("/bin/sh");
     }
 
     private static Path program(Path file, String text) throws IOException {

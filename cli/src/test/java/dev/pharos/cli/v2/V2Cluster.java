@@ -1,7 +1,5 @@
 package dev.pharos.cli.v2;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.pharos.cli.v2.client.V2CallException;
 import dev.pharos.cli.v2.client.V2Client;
 import dev.pharos.cli.v2.client.V2ClientOptions;
@@ -9,6 +7,7 @@ import dev.pharos.cli.v2.client.V2KeysResult;
 import dev.pharos.cli.v2.client.V2Request;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +93,7 @@ final class V2Cluster implements AutoCloseable {
     }
 
     static EtcdProcess.Builder etcd(Path data) {
-        assumeTrue(EtcdProcess.isInstalled() && !EtcdProcess.isAtLeast36(), "skipped: needs an etcd before 3.6");
+        Prerequisites.appliesOnlyIf(!EtcdProcess.isAtLeast36(), "This etcd has no v2 API.");
         return EtcdProcess.builder(data.resolveSibling(data.getFileName() + "-log"))
                 .dataDir(data)
                 .flags("--enable-v2");

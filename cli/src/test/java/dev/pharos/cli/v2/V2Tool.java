@@ -1,7 +1,5 @@
 package dev.pharos.cli.v2;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.pharos.cli.etcdctl.Etcdctl;
 import dev.pharos.cli.etcdctl.EtcdctlMain;
 import dev.pharos.cli.golden.ProgramResult;
@@ -9,12 +7,12 @@ import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.ShellWords;
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -62,7 +60,9 @@ enum V2Tool {
 
     /** Starts a command as a process. */
     Process start(Map<String, String> environment, String line) throws IOException {
-        assumeTrue(this == OURS || Files.isExecutable(INSTALLED), "skipped: " + INSTALLED + " is not installed");
+        if (this != OURS) {
+            Prerequisites.program(INSTALLED.toString());
+        }
         String program = this == OURS
                 ? "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" "
                         + EtcdctlMain.class.getName()

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the commands in {@code src/test/resources/v2}, and compares output and exit codes letter by letter. The files
- * hold what etcd's tool prints against etcd; {@code -Dgolden.rewrite=true} records them again. In a file, {@code $}
+ * hold what etcd's tool prints against etcd; {@code -Dpharos.rewrite} records them again. In a file, {@code $}
  * marks a command, {@code |} standard output, {@code !} standard error, and {@code ?} an exit code other than 0.
  */
 @Timeout(120)
@@ -45,7 +45,7 @@ final class V2TranscriptTest {
     @ValueSource(strings = {"guides", "keys", "users"})
     void the_files_hold_what_the_original_prints(String name) throws Exception {
         String transcript = play(name, V2Tool.ORIGINAL, Server.ETCD);
-        if (Boolean.getBoolean("golden.rewrite")) {
+        if (Boolean.getBoolean("pharos.rewrite")) {
             Files.writeString(file(name), transcript, ISO_8859_1);
         }
         assertThat(transcript).isEqualTo(Files.readString(file(name), ISO_8859_1));

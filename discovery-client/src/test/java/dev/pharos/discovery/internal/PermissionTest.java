@@ -2,7 +2,6 @@ package dev.pharos.discovery.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
@@ -26,6 +25,7 @@ import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code hers/}.
  */
 @Timeout(120)
+@Tag("long")
+@Tag("etcd")
 final class PermissionTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -83,7 +85,7 @@ final class PermissionTest {
 
     @Test
     void a_missing_permission_is_reported_with_user_and_keys() throws InterruptedException {
-        assumeTrue(EtcdProcess.isInstalled(), "there is no " + EtcdProcess.program());
+        EtcdProcess.requireInstalled();
         try (EtcdProcess etcd = EtcdProcess.start(folder)) {
             enableUsers(etcd.endpoint());
             try (Client alice = Client.builder()

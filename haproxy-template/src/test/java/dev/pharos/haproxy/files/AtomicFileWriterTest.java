@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ final class AtomicFileWriterTest {
     }
 
     @Test
+    @Tag("long")
     void a_full_disk_leaves_the_old_file() throws Exception {
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("small"), 64)) {
             Path file = Files.writeString(disk.folder().resolve("haproxy.cfg"), "old");

@@ -1,7 +1,6 @@
 package dev.pharos.haproxy.files;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ public final class SmallDisk implements AutoCloseable {
     public static SmallDisk mount(Path folder, int kilobytes) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         int code = run("mount", "-t", "tmpfs", "-o", "size=" + kilobytes + "k", "tmpfs", folder.toString());
-        assumeTrue(code == 0, "a small file system can be mounted by root only");
+        Prerequisites.require(code == 0, "permission to mount a small file system");
         return new SmallDisk(folder);
     }
 

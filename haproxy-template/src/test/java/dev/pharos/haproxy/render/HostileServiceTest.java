@@ -17,6 +17,7 @@ import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.value.Bytes;
@@ -36,11 +37,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whatever one service writes, the real HAProxy accepts the configuration, and the sections, ports and routes of the
- * others stay as they are. For a longer run, use {@code -Dhostile.rounds=5000}.
+ * others stay as they are.
  */
 @Tag("long")
 final class HostileServiceTest {
-    private static final int ROUNDS = Integer.getInteger("hostile.rounds", 100);
+    private static final int ROUNDS = Campaigns.length(100, 1_000);
     private static final String PROGRAM = "\nglobal\n master-worker\nprogram p\n command id\nbackend rest";
     private static final List<String> REQUESTS = List.of(
             "shop/", "shop/a", "shop.example.org/a", "pay.example.org/", "pay.example.org/login", "www.org/pay/a");
@@ -114,6 +115,7 @@ final class HostileServiceTest {
     }
 
     @Test
+    @Tag("campaign")
     void random_records_harm_nobody_else() throws Exception {
         List<TemplateRenderer> renderers = List.of(renderer(Map.of()), renderer(Map.of("slots", "2", "zone", "a")));
         for (int seed = 0; seed < ROUNDS; seed++) {

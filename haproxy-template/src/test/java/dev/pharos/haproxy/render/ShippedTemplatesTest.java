@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,7 @@ final class ShippedTemplatesTest {
             "5");
 
     @Test
+    @Tag("long")
     void haproxy_accepts_the_output_for_services_with_all_settings() throws Exception {
         RegistrySnapshot snapshot = RegistrySnapshot.EMPTY
                 .with("plain", members(instance("plain", "a", 80), instance("plain", "b c", 81)))
@@ -108,6 +110,7 @@ final class ShippedTemplatesTest {
     }
 
     @Test
+    @Tag("long")
     void servers_of_other_zones_are_backups_for_the_local_zone() throws Exception {
         ServiceInstance near = instance("plain", "near", 80);
         RegistrySnapshot snapshot = RegistrySnapshot.EMPTY.with(
@@ -123,6 +126,7 @@ final class ShippedTemplatesTest {
     }
 
     @Test
+    @Tag("long")
     void a_folder_may_have_any_name() throws Exception {
         folder = Files.createDirectory(folder.resolve("it's (my) home"));
         assertThat(write(RegistrySnapshot.EMPTY.with("plain", members(instance("plain", "a", 80)))))
@@ -131,6 +135,7 @@ final class ShippedTemplatesTest {
     }
 
     @Test
+    @Tag("long")
     void an_empty_registry_gives_a_configuration_without_services() throws Exception {
         assertThat(write(RegistrySnapshot.EMPTY)).contains("frontend http");
         HaproxyProgram.check(folder.resolve("haproxy.cfg"));

@@ -1,9 +1,8 @@
 package dev.pharos.haproxy.rig;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.pharos.haproxy.runtime.control.ControlSocket;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A real HAProxy in master-worker mode, in its own process. Its configuration is in a folder of the test. */
 public final class RealHaproxy implements AutoCloseable {
-    private static final Path PROGRAM = Path.of(System.getProperty("pharos.haproxy", "/usr/sbin/haproxy"));
     private static final long TIMEOUT_SECONDS = 60;
 
     private final Path folder;
@@ -27,15 +25,9 @@ public final class RealHaproxy implements AutoCloseable {
         this.process = process;
     }
 
-    /** Skips the test if HAProxy isn't installed. */
-    public static void assumeInstalled() {
-        assumeTrue(
-                Files.isExecutable(PROGRAM),
-                () -> "There is no HAProxy at " + PROGRAM + "; install it, or name another with -Dpharos.haproxy=");
-    }
-
+    /** Returns the installed HAProxy, or the one that {@code -Dpharos.haproxy} names, as a prerequisite of the test. */
     public static Path program() {
-        return PROGRAM;
+        return Prerequisites.program(System.getProperty("pharos.haproxy", "haproxy"));
     }
 
     /**
@@ -44,12 +36,11 @@ public final class RealHaproxy implements AutoCloseable {
      * @param backends the configuration after the frontend {@code web}, which listens on {@link #port()}
      */
     public static RealHaproxy start(Path folder, String backends) throws InterruptedException {
-        assumeInstalled();
         int port = FreePort.next();
         write(folder, text(folder, port, backends));
         try {
             Process process = new ProcessBuilder(
-                            PROGRAM.toString(),
+                            program().toString(),
                             "-W",
                             "-S",
                             master(folder),

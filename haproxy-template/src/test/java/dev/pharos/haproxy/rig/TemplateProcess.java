@@ -43,7 +43,7 @@ public final class TemplateProcess implements AutoCloseable {
      * @param arguments additional options
      */
     public static TemplateProcess start(Path home, String endpoint, String... arguments) {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         int port = FreePort.next();
         int stats = FreePort.next();
         while (stats == port) {

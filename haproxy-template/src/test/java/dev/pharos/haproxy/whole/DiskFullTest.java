@@ -37,7 +37,7 @@ final class DiskFullTest {
 
     @Test
     void spare_servers_are_filled_as_soon_as_there_is_room_on_the_disk() throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("home"), 200);
                 LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoint());

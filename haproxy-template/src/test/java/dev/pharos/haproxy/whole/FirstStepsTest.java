@@ -53,7 +53,7 @@ final class FirstStepsTest {
 
     @Test
     void a_documented_template_creates_its_files_and_waits_for_its_port() throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         int port = taken.getLocalPort();
         Path template = write("own.cfg", port);

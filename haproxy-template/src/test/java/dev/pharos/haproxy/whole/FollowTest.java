@@ -73,7 +73,7 @@ final class FollowTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         cluster = LocalCluster.start(folder.resolve("server"));
         discovery = DiscoveryClient.connect(cluster.endpoint());
         Path home = Files.createDirectory(folder.resolve("home"));

@@ -60,7 +60,7 @@ final class OutageTest {
 
     @BeforeAll
     static void start() throws InterruptedException {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         cluster = LocalCluster.start(folder.resolve("servers"), 3);
         discovery = DiscoveryClient.connect(endpoints().split(","));
         first = discovery.register(offer(A));

@@ -52,7 +52,7 @@ final class SitesTest {
     @Test
     @SuppressWarnings("try") // Some resources only need to run.
     void a_drained_site_loses_no_call_and_a_dead_one_is_replaced() throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         try (LocalCluster near = LocalCluster.start(folder.resolve("near"));
                 LocalCluster far = LocalCluster.start(folder.resolve("far"));
                 DiscoveryClient here = DiscoveryClient.connect(near.endpoint());

@@ -55,7 +55,7 @@ final class SoakTest {
 
     @Test
     void no_write_is_refused_and_disk_and_memory_level_off() throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         Path data = folder.resolve("data");
         List<Sizes> sizes = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.start(

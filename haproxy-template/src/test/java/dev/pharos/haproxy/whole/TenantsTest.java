@@ -48,7 +48,7 @@ final class TenantsTest {
 
     @Test
     void one_service_neither_stops_nor_robs_another_and_the_status_says_why() throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"), "--bcrypt-cost=4");
                 Client root = connect(cluster);
                 TestWebServer first = TestWebServer.start("first");
@@ -84,7 +84,7 @@ final class TenantsTest {
 
     @Test
     void a_service_that_widens_its_address_to_a_port_in_use_stops_no_updates() throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 Client client = Client.connect(cluster.endpoint());
                 ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -149,7 +149,7 @@ final class TenantsTest {
 
     @Test
     void a_registry_that_refuses_the_published_generations_shows_in_the_status(@TempDir Path own) throws Exception {
-        RealHaproxy.assumeInstalled();
+        RealHaproxy.program();
         try (LocalCluster full = LocalCluster.start(own.resolve("server"), "--quota-backend-bytes=1");
                 TemplateProcess proxy = TemplateProcess.start(own.resolve("home"), full.endpoint(), "--publish=lb-1")) {
             proxy.awaitStatus("the registry refuses --publish");

@@ -4,7 +4,6 @@ import static dev.pharos.kvstore.apply.Commands.command;
 import static dev.pharos.kvstore.apply.Commands.grant;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -19,6 +18,7 @@ import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.snapshot.SnapshotStore;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Installs databases of a real etcd, and checks ours with etcd's tools. */
 @Timeout(300)
 @Tag("long")
+@Tag("etcd")
 class RealEtcdSnapshotTest {
     private static final int DIGEST_BYTES = 32;
 
@@ -45,7 +46,7 @@ class RealEtcdSnapshotTest {
 
     @BeforeEach
     void needEtcd() {
-        RealEtcd.assumeInstalled();
+        RealEtcd.requireInstalled();
     }
 
     @Test
@@ -118,7 +119,7 @@ class RealEtcdSnapshotTest {
     /** Before 3.6, etcd only learns the members from this list. */
     @Test
     void etcd_starts_from_our_snapshot_with_its_members() throws IOException {
-        assumeFalse(EtcdProcess.isAtLeast36(), "skipped: this etcd reads the members from its database");
+        Prerequisites.appliesOnlyIf(!EtcdProcess.isAtLeast36(), "This etcd reads the members from its database.");
         Path saved = folder.resolve("saved");
         Path data = folder.resolve("data");
         String peerUrl = RealEtcd.freeUrl();

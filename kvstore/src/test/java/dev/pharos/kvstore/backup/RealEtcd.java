@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** A member {@code m} of a real etcd with a data directory, and Debian's etcdctl. */
 public final class RealEtcd implements AutoCloseable {
@@ -35,9 +35,9 @@ public final class RealEtcd implements AutoCloseable {
                 .launch();
     }
 
-    public static void assumeInstalled() {
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
-        Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
+    public static void requireInstalled() {
+        EtcdProcess.requireInstalled();
+        Prerequisites.program(ETCDCTL.toString());
     }
 
     public static String freeUrl() {

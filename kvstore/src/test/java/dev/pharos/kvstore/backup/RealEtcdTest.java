@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks our backups with Debian's etcd and its tools. */
 @Timeout(300)
 @Tag("long")
+@Tag("etcd")
 class RealEtcdTest {
     @TempDir
     private Path folder;
@@ -32,7 +33,7 @@ class RealEtcdTest {
 
     @BeforeEach
     void needEtcd() {
-        RealEtcd.assumeInstalled();
+        RealEtcd.requireInstalled();
         snapshot = folder.resolve("snapshot");
     }
 

@@ -3,6 +3,7 @@ package dev.pharos.kvstore.bbolt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** A member of Debian's etcd on its own loopback ports, and Debian's etcdctl. */
 final class DebianEtcd implements AutoCloseable {
@@ -28,9 +28,9 @@ final class DebianEtcd implements AutoCloseable {
                 .launch();
     }
 
-    static void assumeInstalled() {
-        Assumptions.assumeTrue(EtcdProcess.isInstalled(), "skipped: " + EtcdProcess.program() + " is not installed");
-        Assumptions.assumeTrue(Files.isExecutable(ETCDCTL), "skipped: " + ETCDCTL + " is not installed");
+    static void requireInstalled() {
+        EtcdProcess.requireInstalled();
+        Prerequisites.program(ETCDCTL.toString());
     }
 
     /** Starts a member on a data directory, which may be new, and waits until it responds. */

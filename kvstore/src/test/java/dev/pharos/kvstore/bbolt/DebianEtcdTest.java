@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Exchanges database files with Debian's etcd. */
 @Timeout(300)
 @Tag("long")
+@Tag("etcd")
 class DebianEtcdTest {
     private static final String[] ALL_KEYS = {"get", "", "--from-key", "-w", "json"};
 
@@ -31,7 +32,7 @@ class DebianEtcdTest {
 
     @BeforeEach
     void saveSnapshotOfRealStore() throws IOException {
-        DebianEtcd.assumeInstalled();
+        DebianEtcd.requireInstalled();
         saved = folder.resolve("saved");
         try (DebianEtcd etcd = DebianEtcd.start(folder, folder.resolve("data"), FreePort.next())) {
             fill(etcd);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups of a real etcd that were restored with its own tool. */
 @Timeout(300)
 @Tag("long")
+@Tag("etcd")
 class RealRestoreTest {
     @TempDir
     private Path folder;
@@ -41,7 +42,7 @@ class RealRestoreTest {
 
     @BeforeEach
     void needEtcd() {
-        RealEtcd.assumeInstalled();
+        RealEtcd.requireInstalled();
         snapshot = folder.resolve("snapshot");
         data = folder.resolve("data");
     }

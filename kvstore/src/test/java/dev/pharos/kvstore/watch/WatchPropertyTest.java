@@ -10,6 +10,7 @@ import dev.pharos.kvstore.watch.protocol.WatchFlag;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions.ReadLimit;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -21,25 +22,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random writes, watches, slow connections, compactions and delays; every watch is checked. */
+@Tag("campaign")
 class WatchPropertyTest {
-    private static final int SEEDS = Integer.getInteger("pharos.watch.seeds", 300);
+    private static final int SEEDS = Campaigns.length(300, 3_000);
     private static final int STEPS = 400;
     private static final String[] KEYS = {"a", "a/1", "a/2", "a/3", "b", "b/1", "c"};
 
-    static List<Long> seeds() {
-        Long one = Long.getLong("pharos.watch.seed");
-        if (one != null) {
-            return List.of(one);
-        }
-        List<Long> seeds = new ArrayList<>();
-        for (long seed = 1; seed <= SEEDS; seed += 50) {
-            seeds.add(seed);
-        }
-        return seeds;
+    static LongStream seeds() {
+        return LongStream.iterate(Campaigns.seed(1), first -> first + 50).limit(SEEDS / 50);
     }
 
     @ParameterizedTest(name = "fifty runs from seed {0}")

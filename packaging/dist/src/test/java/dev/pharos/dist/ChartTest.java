@@ -2,9 +2,9 @@ package dev.pharos.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class ChartTest {
 
     @BeforeEach
     void needsHelm() throws IOException, InterruptedException {
-        Packages.assumeSuccess("command -v helm", "helm is not installed");
+        Prerequisites.program("helm");
     }
 
     @Test
@@ -119,7 +119,7 @@ class ChartTest {
 
     @Test
     void a_secure_cluster_grows_shrinks_and_is_restored() throws Exception {
-        Packages.assumeNamespaces();
+        Packages.requireNamespaces();
         try (PodRunner pods = new PodRunner(folder, "pharos")) {
             createCertificate(pods);
             pods.render(SECURE, "--set=replicaCount=1");
@@ -151,9 +151,10 @@ class ChartTest {
             pods.kill(0);
             Files.move(pods.volume("data-0"), folder.resolve("lost"));
             String snapshot = pods.volume("pharos-snapshots").toFile().list()[0];
-            pods.render(SECURE, 
-"--set=replicaCount=1,restore.leaseWait=0s",
- "--set=restore.claim=pharos-snapshots,restore.file=" + snapshot);
+            pods.render(
+                    SECURE,
+                    "--set=replicaCount=1,restore.leaseWait=0s",
+                    "--set=restore.claim=pharos-snapshots,restore.file=" + snapshot);
             pods.start(0);
             pods.awaitReady(0);
             pods.runJob("-enable-auth");
@@ -193,8 +194,8 @@ class ChartTest {
 
     @Test
     void a_rolling_update_replaces_the_etcd_members_of_a_bitnami_release() throws Exception {
-        Packages.assumeNamespaces();
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        Packages.requireNamespaces();
+        EtcdProcess.requireInstalled();
         try (PodRunner pods = new PodRunner(folder, "etcd")) {
             Packages.run(
                     "openssl",

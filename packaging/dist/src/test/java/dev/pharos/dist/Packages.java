@@ -1,8 +1,8 @@
 package dev.pharos.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,21 +22,16 @@ final class Packages {
 
     static Path file(String suffix) {
         Path file = Path.of("target", "pharos-" + VERSION + suffix).toAbsolutePath();
-        assumeTrue(Files.exists(file) || System.getProperty("os.arch").equals("amd64"), "it is built only on x86-64");
+        Prerequisites.appliesOnlyIf(
+                Files.exists(file) || System.getProperty("os.arch").equals("amd64"),
+                "This package is built only on x86-64.");
         return file;
     }
 
-    static void assumeSuccess(String command, String reason) throws IOException, InterruptedException {
-        assumeTrue(
-                new ProcessBuilder("sh", "-c", command + " >/dev/null 2>&1")
-                                .start()
-                                .waitFor()
-                        == 0,
-                reason);
-    }
-
-    static void assumeNamespaces() throws IOException, InterruptedException {
-        assumeSuccess("unshare --mount --net --pid --fork --mount-proc true", "namespaces need root");
+    static void requireNamespaces() throws IOException, InterruptedException {
+        Process unshare =
+                new ProcessBuilder("sh", "-c", "unshare --mount --net --pid --fork --mount-proc true").start();
+        Prerequisites.require(unshare.waitFor() == 0, "permission to create namespaces");
     }
 
     /** Returns the output of a command, which must succeed. */

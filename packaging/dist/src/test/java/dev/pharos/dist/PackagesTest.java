@@ -2,6 +2,7 @@ package dev.pharos.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,7 @@ class PackagesTest {
     private Path folder;
 
     private void scenario(String name, Map<String, String> variables, Path... arguments) throws Exception {
-        Packages.assumeNamespaces();
+        Packages.requireNamespaces();
         String script = Files.readString(Packages.SCRIPTS.resolve("functions"))
                 + Files.readString(Packages.SCRIPTS.resolve(name));
         ProcessBuilder command = new ProcessBuilder(
@@ -50,7 +51,7 @@ class PackagesTest {
     @ParameterizedTest
     @CsvSource({"-amd64.deb, dpkg", "-x86_64.rpm, rpm"})
     void a_package_keeps_data_and_options_when_it_is_installed_again(String suffix, String tool) throws Exception {
-        Packages.assumeSuccess("command -v " + tool, tool + " is not installed");
+        Prerequisites.program(tool);
         scenario("package", Map.of(), Packages.file(suffix));
     }
 

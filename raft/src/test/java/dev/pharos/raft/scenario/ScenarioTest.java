@@ -17,12 +17,12 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs all scenarios in {@code src/test/resources/scenarios} and compares the output. After an intended change of
- * behaviour, update the files with {@code mvn -pl raft test -Dtest=ScenarioTest -Dscenarios.rewrite=true}, and review
+ * behaviour, update the files with {@code mvn -pl raft test -Dtest=ScenarioTest -Dpharos.rewrite}, and review
  * the diff.
  */
 class ScenarioTest {
     private static final Path FOLDER = Path.of("src", "test", "resources", "scenarios");
-    private static final boolean REWRITE = Boolean.getBoolean("pharos.scenarios.rewrite");
+    private static final boolean REWRITE = Boolean.getBoolean("pharos.rewrite");
 
     @TestFactory
     Stream<DynamicTest> scenario() throws IOException {

@@ -1,15 +1,14 @@
 package dev.pharos.raft.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.raft.simulation.Simulation.Result;
-import java.util.Optional;
+import dev.pharos.testkit.selection.Campaigns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SimulationTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = Campaigns.length(300, 5_000);
     private static final int STEPS = 3000;
 
     /**
@@ -18,24 +17,23 @@ final class SimulationTest {
      */
     private static final long[] KEPT_SEEDS = {28, 538, 1073, 1265, 1494, 4623};
 
-    /** If the property pharos.simulation.seed is set, prints the run of that seed instead. */
+    /** With {@code -Dpharos.seed}, the short form prints the run of that seed, and the long form starts there. */
     @Test
-    @Tag("long")
+    @Tag("campaign")
     void groups_stay_correct_under_faults_and_recover_from_them() throws Exception {
-        Optional<Long> single = SimulationSettings.seed();
-        int steps = SimulationSettings.steps(STEPS);
-        if (single.isPresent()) {
-            Result result = Simulation.runVerbosely(single.get(), steps);
+        long firstSeed = Campaigns.seed(1);
+        if (System.getProperty("pharos.seed") != null && !Campaigns.isRunning()) {
+            Result result = Simulation.runVerbosely(firstSeed, STEPS);
             System.out.println(result.trace());
-            String verdict = result.failure().orElse("seed " + single.get() + " holds");
-            System.out.println(verdict);
             assertThat(result.failure()).isEmpty();
             return;
         }
-        Campaign.Outcome outcome = new Campaign(1, SEEDS, steps).run();
-        System.out.println(Summary.of(outcome, steps));
-        assertThat(outcome.failures()).as(Summary.advice(outcome, steps)).isEmpty();
-        assertThat(outcome.statistics().get("histories undecided")).isZero();
+        Campaign.Outcome outcome = new Campaign(firstSeed, SEEDS, STEPS).run();
+        System.out.println(Summary.of(outcome, STEPS));
+        assertThat(outcome.failures()).as(Summary.advice(outcome)).isEmpty();
+        // For a few histories with reads of the whole map, the linearizability checker reaches its limit.
+        assertThat(outcome.statistics().get("histories undecided"))
+                .isLessThanOrEqualTo(Campaigns.isRunning() ? SEEDS / 100 : 0);
     }
 
     @Test
@@ -48,7 +46,6 @@ final class SimulationTest {
     /** Checks that enough happens in the simulation, because otherwise all other checks would pass as well. */
     @Test
     void a_run_is_full_of_events() {
-        assumeTrue(SimulationSettings.seed().isEmpty(), "one seed is replayed");
         Statistics all = new Statistics();
         for (long seed = 1; seed <= 50; seed++) {
             all.add(Simulation.run(seed, STEPS).statistics());

@@ -51,22 +51,19 @@ final class Summary {
         text.append("what the disks did\n");
         numbers(text, counts.withPrefix("disk."));
         line(text, "violations", String.valueOf(outcome.failures().size()));
-        return text.append(advice(outcome, stepsPerSeed)).toString();
+        return text.append(advice(outcome)).toString();
     }
 
     /** Returns instructions to reproduce each failure. */
-    static String advice(Campaign.Outcome outcome, int steps) {
+    static String advice(Campaign.Outcome outcome) {
         StringBuilder text = new StringBuilder();
         for (Simulation.Result failure : outcome.failures()) {
             text.append("seed ")
                     .append(failure.seed())
                     .append(": ")
                     .append(failure.failure().orElse(""));
-            text.append("\n  replay: mvn -pl raft test -Dtest=SimulationTest -Dsimulation.seed=");
-            text.append(failure.seed())
-                    .append(" -Dsimulation.steps=")
-                    .append(steps)
-                    .append('\n');
+            text.append("\n  replay: mvn -pl raft test -Dtest=SimulationTest -Dpharos.seed=");
+            text.append(failure.seed()).append('\n');
         }
         return text.toString();
     }

@@ -1,7 +1,6 @@
 package dev.pharos.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.HardState;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Reads the log of an etcd that was killed, and lets etcd start from a log that this module has written. */
 @Timeout(120)
 @Tag("long")
+@Tag("etcd")
 class EtcdConformanceTest {
     private static final int KEYS = 130;
 
@@ -44,7 +44,7 @@ class EtcdConformanceTest {
 
     @BeforeEach
     void etcdIsInstalled() {
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is missing: install Debian's etcd-server");
+        EtcdProcess.requireInstalled();
         peerPort = FreePort.next();
     }
 

@@ -2,24 +2,25 @@ package dev.pharos.recipes.election;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.client.Client;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the {@code etcdctl} of Debian's package etcd-client, if it is installed. */
 @Timeout(120)
+@Tag("long")
 final class EtcdctlElectTest {
     private static final Path PROGRAM = Path.of("/usr/bin/etcdctl");
     private static final Duration TTL = Duration.ofSeconds(60);
@@ -36,7 +37,7 @@ final class EtcdctlElectTest {
 
     @Test
     void go_and_java_candidates_compete() throws Exception {
-        assumeTrue(Files.isExecutable(PROGRAM), PROGRAM + " is not installed");
+        Prerequisites.program(PROGRAM.toString());
         try (LocalCluster cluster = LocalCluster.start(folder);
                 Client client = Client.connect(cluster.endpoint());
                 Session session = Session.open(client, TTL)) {

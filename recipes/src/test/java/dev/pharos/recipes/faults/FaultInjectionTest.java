@@ -1,21 +1,31 @@
 package dev.pharos.recipes.faults;
 
+import dev.pharos.testkit.selection.Campaigns;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** SemaphoreWorkload, read-write locks, barriers, latches, caches and persistent keys under fault injection. */
+/** Semaphores, read-write locks, barriers, latches, caches and persistent keys under fault injection. */
 @Timeout(300)
 @Tag("long")
+@Tag("campaign")
 final class FaultInjectionTest {
-    @ParameterizedTest
-    @ValueSource(longs = 1)
-    void all_guarantees_hold_under_faults(long seed, @TempDir Path folder) throws InterruptedException {
-        try (FaultInjectionRun turmoil = new FaultInjectionRun(folder, seed)) {
-            turmoil.run(1);
-        }
+    @Test
+    void all_guarantees_hold_under_faults(@TempDir Path folder) throws InterruptedException, IOException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Campaigns.length(0, 600));
+        long seed = Campaigns.seed(1);
+        do {
+            System.out.println("injecting faults with -Dpharos.seed=" + seed);
+            try (FaultInjectionRun run =
+                    new FaultInjectionRun(Files.createDirectory(folder.resolve("" + seed)), seed)) {
+                run.run(Campaigns.isRunning() ? 3 : 1);
+            }
+            seed++;
+        } while (System.nanoTime() - deadline < 0);
     }
 }

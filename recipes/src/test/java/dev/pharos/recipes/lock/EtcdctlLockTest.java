@@ -1,29 +1,30 @@
 package dev.pharos.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.client.Client;
 import dev.pharos.recipes.PrefixKeys;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
-import java.nio.file.Files;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the {@code etcdctl} of etcd, if it is installed. */
 @Timeout(120)
+@Tag("long")
 final class EtcdctlLockTest {
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
 
     @Test
     void etcdctl_waits_in_the_same_queue(@TempDir Path folder) throws Exception {
-        assumeTrue(Files.isExecutable(ETCDCTL));
+        Prerequisites.program(ETCDCTL.toString());
         try (LocalCluster cluster = LocalCluster.start(folder);
                 Client client = Client.connect(cluster.endpoint());
                 Session session = Session.open(client, Duration.ofSeconds(60))) {

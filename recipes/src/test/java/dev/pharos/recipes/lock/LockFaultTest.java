@@ -14,6 +14,7 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.selection.Campaigns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,8 +103,9 @@ final class LockFaultTest {
 
     /** The history of the holders' writes is ordered by fencing token: no holder writes after a later one. */
     @Test
+    @Tag("campaign")
     void writes_of_two_holders_never_interleave() throws Exception {
-        long seed = Long.getLong("pharos.locks.seed", 17);
+        long seed = Campaigns.seed(17);
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             long first = client.kv().put("log", "0").revision();

@@ -5,19 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.proxy.ServerProxy;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the server with Debian's {@code etcdctl}. */
+@Tag("long")
 final class EtcdctlTest {
     private static final Path PROGRAM = Path.of("/usr/bin/etcdctl");
 
@@ -29,7 +30,7 @@ final class EtcdctlTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "skipped: " + PROGRAM + " is not installed");
+        Prerequisites.program(PROGRAM.toString());
         cluster = LocalCluster.start(folder.resolve("data"));
         proxy = ServerProxy.inFrontOf(cluster.endpoint());
     }

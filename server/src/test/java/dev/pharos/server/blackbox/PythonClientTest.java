@@ -1,19 +1,21 @@
 package dev.pharos.server.blackbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the server with Debian's Python clients: {@code python3-etcd3}, and {@code python3-etcd} for v2. */
+@Tag("long")
 final class PythonClientTest {
     private static final Path PYTHON = Path.of("/usr/bin/python3");
 
@@ -21,10 +23,10 @@ final class PythonClientTest {
     @CsvSource({"etcd3, client.py", "etcd, v2_client.py"})
     void the_python_client_finds_everything_as_it_expects(String module, String name, @TempDir Path folder)
             throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(PYTHON), "skipped: " + PYTHON + " is not installed");
-        assumeTrue(
+        Prerequisites.program(PYTHON.toString());
+        Prerequisites.require(
                 Program.run(folder, PYTHON.toString(), "-c", "import " + module).exit() == 0,
-                "skipped: python3-" + module + " is not installed");
+                "the package python3-" + module);
         Path script = folder.resolve(name);
         try (InputStream source = getClass().getResourceAsStream("/blackbox/" + name)) {
             Files.copy(Objects.requireNonNull(source), script);

@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,33 +13,28 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Injects two faults at a time into a cluster of processes and removes them again, while clients use all members.
- *
- * <p>To run it for longer, use {@code -Dtest=ClusterChaosTest -Dpharos.chaos.cluster.minutes=20}. To repeat the
- * faults of a run, use {@code -Dpharos.chaos.cluster.seed=...}.
- */
+/** Injects two faults at a time into a cluster of processes and removes them again, while clients use all members. */
 @Tag("nightly")
+@Tag("campaign")
 class ClusterChaosTest {
-    private static final int MINUTES = Integer.getInteger("pharos.chaos.cluster.minutes", 0);
-    private static final long SEED = Long.getLong("pharos.chaos.cluster.seed", 1);
-    private static final int MAX_ROUNDS = Integer.getInteger("pharos.chaos.cluster.rounds", 8);
-    private static final long SHORT_SECONDS = 30;
+    private static final int SECONDS = Campaigns.length(30, 20 * 60);
+    private static final long SEED = Campaigns.seed(1);
+    private static final int MAX_ROUNDS = 8;
 
     /** Kept after a failure, for diagnosis. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.HOURS)
+    @Timeout(600)
     void a_cluster_keeps_its_promises_whatever_goes_wrong() throws IOException {
         CampaignStatistics statistics = new CampaignStatistics();
-        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(MINUTES == 0 ? SHORT_SECONDS : 60L * MINUTES);
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
         try {
             for (long seed = SEED; seed == SEED || System.nanoTime() < until; seed++) {
                 Path place = Files.createDirectory(folder.resolve("cluster-" + seed));
                 try (ClusterFaultRun era = new ClusterFaultRun(place, seed, statistics)) {
-                    era.run(MINUTES > 0 && seed % 4 == 0 ? 5 : 3, MAX_ROUNDS, until);
+                    era.run(Campaigns.isRunning() && seed % 4 == 0 ? 5 : 3, MAX_ROUNDS, until);
                 }
                 Folders.delete(place);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("nightly")
 class DiskFaultTest {
-    private static final int CYCLES = Integer.getInteger("pharos.chaos.disk.cycles", 2);
+    private static final int CYCLES = Campaigns.length(2, 10);
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
     private static final String FATAL = "\"level\":\"fatal\"";
 
@@ -40,11 +41,12 @@ class DiskFaultTest {
     private Path folder;
 
     @Test
+    @Tag("campaign")
     void a_disk_that_fails_by_chance_loses_nothing() {
         CampaignStatistics statistics = new CampaignStatistics();
         ServerSettings setting = DiskFaults.under(ServerSettings.in(folder));
-        try (ServerRestartRun life = new ServerRestartRun(
-                setting, Long.getLong("pharos.chaos.seed", 11), statistics, ServerTermination.OF_DISK)) {
+        try (ServerRestartRun life =
+                new ServerRestartRun(setting, Campaigns.seed(11), statistics, ServerTermination.OF_DISK)) {
             life.run(CYCLES);
             life.finish();
         }

@@ -1,12 +1,12 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * Injects disk faults into a process with libfiu, which intercepts the calls of the C library and needs no privileges.
@@ -36,13 +36,9 @@ final class DiskFaults {
 
     private DiskFaults() {}
 
-    static boolean areThere() {
-        return Files.isExecutable(RUN) && Files.isExecutable(CONTROL);
-    }
-
     /** Returns settings for a process into which faults can be injected later. */
     static ServerSettings under(ServerSettings setting) {
-        Assumptions.assumeTrue(areThere(), "needs fiu-run and fiu-ctrl of fiu-utils");
+        Prerequisites.require(Files.isExecutable(RUN) && Files.isExecutable(CONTROL), "the package fiu-utils");
         return setting.withBefore(List.of(RUN.toString(), "-x", "-f", pipes(setting)));
     }
 

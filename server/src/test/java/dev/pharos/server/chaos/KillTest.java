@@ -2,34 +2,30 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Ends working servers in every way that a process can end, repeatedly.
- *
- * <p>To run it for longer, use {@code -Dtest=KillTest -Dpharos.chaos.cycles=200}; to repeat the same choices, use
- * {@code -Dpharos.chaos.seed=...}.
- */
+/** Ends working servers in every way that a process can end, repeatedly. */
 @Tag("long")
+@Tag("campaign")
 class KillTest {
-    private static final int CYCLES = Integer.getInteger("pharos.chaos.cycles", 4);
+    private static final int CYCLES = Campaigns.length(4, 40);
     private static final int CYCLES_OF_A_FOLDER = 10;
-    private static final long SEED = Long.getLong("pharos.chaos.seed", 7);
+    private static final long SEED = Campaigns.seed(7);
 
     /** Kept after a failure, for diagnosis. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     @Test
-    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    @Timeout(300)
     void nothing_that_was_acknowledged_is_lost_and_nothing_is_invented() throws IOException {
         CampaignStatistics statistics = new CampaignStatistics();
         int done = 0;

@@ -27,7 +27,7 @@ final class MachineFaults {
             @Override
             public void begin() {
                 chosen = cluster.any(random);
-                if (!DiskFaults.areThere() || !chosen.isServing()) {
+                if (!chosen.isServing()) {
                     story.accept("no disk of " + chosen + " to break");
                     return;
                 }
@@ -82,10 +82,8 @@ final class MachineFaults {
             }
 
             private void jump(String offset) {
-                story.accept(
-                        WallClock.set(chosen.setting(), offset)
-                                ? "the clock of " + chosen + " is off by " + offset
-                                : "no clock of " + chosen + " to set");
+                WallClock.set(chosen.setting(), offset);
+                story.accept("the clock of " + chosen + " is off by " + offset);
             }
         };
     }

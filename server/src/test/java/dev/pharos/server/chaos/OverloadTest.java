@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class OverloadTest {
     private static final int MIB = 1 << 20;
-    private static final int PUTS = Integer.getInteger("pharos.chaos.overload.puts", 250);
+    private static final int PUTS = 250;
     private static final int WATCHED_BYTES = MIB / 4;
     /** In total, more than the heap and the direct memory could buffer for a watcher. */
     private static final int WATCHED_PUTS = 2_000;

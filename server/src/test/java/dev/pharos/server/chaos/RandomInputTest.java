@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,16 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Sends random input to a server that must keep serving another client. {@code -Dpharos.chaos.nonsense.seconds=60} runs
- * it for longer.
- */
+/** Sends random input to a server that must keep serving another client. */
 @Timeout(600)
 @Tag("nightly")
+@Tag("campaign")
 class RandomInputTest {
     private static final int MIB = 1 << 20;
-    private static final int SECONDS = Integer.getInteger("pharos.chaos.nonsense.seconds", 4);
-    private static final long SEED = Long.getLong("pharos.chaos.seed", 7);
+    private static final int SECONDS = Campaigns.length(4, 60);
+    private static final long SEED = Campaigns.seed(7);
     private static final int SPEAKERS = 4;
     private static final int TIMEOUT_MILLIS = 100;
     private static final Duration TIMEOUT_WITH_CLOSING = Duration.ofSeconds(30);

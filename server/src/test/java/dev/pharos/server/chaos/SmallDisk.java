@@ -1,16 +1,16 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** A small file system in memory. Tests that need it are skipped if this process may not mount one. */
 public record SmallDisk(Path path) implements AutoCloseable {
     public static SmallDisk mount(Path path, int megabytes) throws IOException, InterruptedException {
         boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "none", path.toString());
-        Assumptions.assumeTrue(mounted, "needs the right to mount a small file system");
+        Prerequisites.require(mounted, "permission to mount a small file system");
         return new SmallDisk(path);
     }
 

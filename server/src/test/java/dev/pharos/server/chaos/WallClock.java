@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,18 +20,10 @@ final class WallClock {
 
     private WallClock() {}
 
-    static boolean isThere() {
-        return Files.isReadable(LIBRARY);
-    }
-
-    /**
-     * Returns settings for a process whose clock can be changed, or the same settings if libfaketime is not installed.
-     */
+    /** Returns settings for a process whose clock can be changed. */
     static ServerSettings under(ServerSettings setting) {
-        if (!isThere()) {
-            return setting;
-        }
-        write(setting, RIGHT);
+        Prerequisites.require(Files.isReadable(LIBRARY), "the package faketime");
+        set(setting, RIGHT);
         return setting.environment("LD_PRELOAD", LIBRARY.toString())
                 .environment("FAKETIME_TIMESTAMP_FILE", offset(setting).toString())
                 .environment("FAKETIME_DONT_FAKE_MONOTONIC", "1")
@@ -44,19 +37,10 @@ final class WallClock {
     }
 
     /**
-     * Sets the offset of the clock, which takes effect within a second. Returns false if the process uses the real
-     * clock.
+     * Sets the offset of the clock, which takes effect within a second. The file is replaced atomically, so that the
+     * process never reads a partial one.
      */
-    static boolean set(ServerSettings setting, String seconds) {
-        if (!setting.environment().containsKey("FAKETIME_TIMESTAMP_FILE")) {
-            return false;
-        }
-        write(setting, seconds);
-        return true;
-    }
-
-    /** Replaces the file atomically, so that the process never reads a partial one. */
-    private static void write(ServerSettings setting, String seconds) {
+    static void set(ServerSettings setting, String seconds) {
         Path file = offset(setting);
         Path aside = file.resolveSibling("clock.new");
         try {

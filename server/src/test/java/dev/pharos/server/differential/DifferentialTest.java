@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.fail;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.differential.Step.Rpc;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesRequest;
@@ -37,14 +37,16 @@ import org.junit.jupiter.api.io.TempDir;
  * seed repeats the same requests.
  */
 @Tag("long")
+@Tag("etcd")
+@Tag("campaign")
 final class DifferentialTest {
     private static final int TIMEOUT_MILLIS = 15_000;
     private static final int QUIET_MILLIS = 3;
     private static final int CATCH_UP_MILLIS = 150;
-    private static final int SHOWN_STEPS = Integer.getInteger("pharos.differential.shown", 12);
+    private static final int SHOWN_STEPS = 12;
     private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
-    private static final int STEPS = Integer.getInteger("pharos.differential.steps", 500);
-    private static final String SEEDS = System.getProperty("pharos.differential.seeds", "1-2");
+    private static final int STEPS = 500;
+    private static final int SEEDS = Campaigns.length(2, 10);
 
     private final LearnedState state = new LearnedState();
     private final List<Step> done = new ArrayList<>();
@@ -52,14 +54,14 @@ final class DifferentialTest {
     @Test
     void the_answers_are_those_of_a_real_etcd(@TempDir(factory = MemoryFolder.class) Path folder)
             throws IOException, InterruptedException {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         try (EtcdProcess etcd = EtcdProcess.start(folder);
                 LocalCluster cluster = LocalCluster.start(folder.resolve("pharos"));
                 Server real = new Server(etcd.endpoint(), Generator.WATCH_STREAMS);
                 Server ours = new Server(cluster.endpoint(), Generator.WATCH_STREAMS)) {
             Both both = new Both(ours, real, EtcdProcess.version());
-            String[] seeds = SEEDS.split("-", -1);
-            for (long seed = Long.parseLong(seeds[0]); seed <= Long.parseLong(seeds[seeds.length - 1]); seed++) {
+            long first = Campaigns.seed(1);
+            for (long seed = first; seed < first + SEEDS; seed++) {
                 run(seed, both);
             }
         }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.differential.Step.Call;
 import dev.pharos.server.differential.Step.Rpc;
 import dev.pharos.server.embedded.LocalCluster;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests which events contain the previous pair after a compaction, in this server and in a real etcd. The random
  * comparison omits watches that start at the compact revision, because older releases of etcd lose deletes there.
  */
+@Tag("long")
+@Tag("etcd")
 final class PreviousPairsTest {
     private static final int LIVE = 0;
     private static final int LATER = 1;
@@ -35,7 +37,7 @@ final class PreviousPairsTest {
     @Test
     void a_pair_that_was_compacted_is_left_out(@TempDir(factory = MemoryFolder.class) Path folder)
             throws IOException, InterruptedException {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         try (EtcdProcess etcd = EtcdProcess.start(folder);
                 LocalCluster cluster = LocalCluster.start(folder.resolve("pharos"));
                 Server real = new Server(etcd.endpoint(), 2);

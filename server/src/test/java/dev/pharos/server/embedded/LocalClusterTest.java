@@ -4,9 +4,9 @@ import static dev.pharos.kvstore.validation.TestRequests.delete;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.LocalClusterClient;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
@@ -132,9 +132,9 @@ class LocalClusterTest {
     @Test
     void ports_can_be_shared_with_socket_reuse_port() throws Exception {
         try (ServerSocketChannel other = ServerSocketChannel.open()) {
-            assumeTrue(
+            Prerequisites.appliesOnlyIf(
                     other.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT),
-                    "this platform cannot share ports");
+                    "This platform cannot share ports.");
             other.setOption(StandardSocketOptions.SO_REUSEPORT, true);
             other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String address = "http://127.0.0.1:" + other.socket().getLocalPort();

@@ -3,22 +3,32 @@ package dev.pharos.server.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.hostile.AttackedServer.Outcome;
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs attacks for a short time, one after the other on the same server. {@link AttackCampaignTest} runs them in full.
+ * Runs the attacks one after the other on the same server. Each must leave the server alive, another client served, and
+ * no memory behind. {@code -Dpharos.only=REGEX} selects attacks by name.
  */
 @Timeout(300)
-abstract class AttackTest {
-    private static final Duration QUIET = Duration.ofMillis(200);
-    private static final Duration TIME = Duration.ofMillis(500);
+@Tag("long")
+@Tag("campaign")
+class AttackTest {
+    private static final Duration QUIET = Duration.ofMillis(Campaigns.length(200, 1_000));
+
+    /** The long form outlasts {@link #LONGEST_STALL}. */
+    private static final Duration TIME = Duration.ofMillis(Campaigns.length(500, 20_000));
 
     /** A shared machine may stall for several seconds. A server that starves a client does so for longer. */
     private static final Duration LONGEST_STALL = Duration.ofSeconds(15);
@@ -46,10 +56,37 @@ abstract class AttackTest {
         }
     }
 
-    /** Checks that the server survives the attack, serves another client meanwhile, and releases its memory. */
-    static void withstand(Attack attack) throws IOException, InterruptedException {
+    private static Stream<Attack> selected(Attack[]... attacks) {
+        return Stream.of(attacks)
+                .flatMap(Stream::of)
+                .filter(attack -> attack.toString().matches(System.getProperty("pharos.only", ".*")));
+    }
+
+    static Stream<Attack> grpcAttacks() {
+        return selected(GrpcAttack.values(), FloodAttack.values(), ReaderAttack.values());
+    }
+
+    static Stream<Attack> httpAttacks() {
+        return selected(HttpAttack.values(), PeerAttack.values());
+    }
+
+    /** The agent's tests run these attacks against its etcd endpoint, too. */
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("grpcAttacks")
+    void misuse_of_grpc_does_not_affect_other_clients(Attack attack) throws IOException, InterruptedException {
+        withstand(attack);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("httpAttacks")
+    void misuse_of_http_and_of_the_peer_port_does_not_affect_other_clients(Attack attack)
+            throws IOException, InterruptedException {
+        withstand(attack);
+    }
+
+    private static void withstand(Attack attack) throws IOException, InterruptedException {
         Outcome outcome = server().attack(attack, QUIET, TIME);
-        System.out.println(attack + ": " + outcome.during());
+        System.out.println(attack + "\n  before: " + outcome.before() + "\n  during: " + outcome.during());
         assertThat(outcome.during().failures()).as(outcome.toString()).isEmpty();
         assertThat(outcome.during().longest()).as(outcome.toString()).isLessThan(LONGEST_STALL);
     }

@@ -9,8 +9,7 @@
  * </pre>
  *
  * <p>Outside the server: the tests use only its ports. To add an attack, add a constant to an enum that implements
- * {@code Attack}. A new enum also needs a class that extends {@code AttackTest}, and an entry in {@code
- * AttackCampaignTest}.
+ * {@code Attack}. A new enum also needs an entry in {@code AttackTest}.
  *
  * <p>Threads: each connection of an attack has its own thread, and so does the well-behaved client. The test's thread
  * checks the results.

@@ -2,10 +2,10 @@ package dev.pharos.server.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import io.grpc.CallOptions;
@@ -42,7 +42,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -363,7 +362,7 @@ class ListenerGroupTest {
 
     @Test
     void sockets_with_reuse_port_share_a_port() {
-        assumeTrue(loops.canSharePorts(), "this platform cannot share ports");
+        Prerequisites.appliesOnlyIf(loops.canSharePorts(), "This platform cannot share ports.");
         ListenOptions sharing = loopback().withReuse(Set.of(SocketReuse.PORT, SocketReuse.ADDRESS));
         int port = listen(sharing);
         ListenOptions same = ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", port)), 1 << 20);
@@ -401,7 +400,7 @@ class ListenerGroupTest {
 
     @Test
     void a_unix_socket_serves_grpc_and_http(@TempDir Path directory) throws Exception {
-        Assumptions.assumeTrue(Epoll.isAvailable(), "unix sockets need epoll");
+        Prerequisites.appliesOnlyIf(Epoll.isAvailable(), "Unix domain sockets need epoll.");
         Path socket = directory.resolve("client.sock");
         Files.createFile(socket);
         ListenerGroup listener = ListenerGroup.start(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.testkit.selection.Prerequisites;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,7 +25,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +40,7 @@ class ServiceNotifierTest {
 
     @BeforeEach
     void requireEpoll() {
-        Assumptions.assumeTrue(Epoll.isAvailable(), "Unix domain datagrams need Linux");
+        Prerequisites.appliesOnlyIf(Epoll.isAvailable(), "Unix domain sockets need epoll.");
         group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     }
 

@@ -6,10 +6,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseStatus;
@@ -30,11 +30,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends the same random calls of several users to Pharos and to a real etcd, and compares the answers. */
-@Tag("long")
 @Timeout(180)
+@Tag("long")
+@Tag("etcd")
 class AuthDifferentialTest {
-    private static final int STEPS = Integer.getInteger("pharos.auth.steps", 1000);
-    private static final long SEED = Long.getLong("pharos.auth.seed", 1);
+    private static final int STEPS = Campaigns.length(1_000, 5_000);
+    private static final long SEED = Campaigns.seed(1);
     private static final String COST = "--bcrypt-cost=4";
 
     /** After so many failed logins Pharos throttles, which etcd doesn't. */
@@ -46,7 +47,7 @@ class AuthDifferentialTest {
 
     @BeforeEach
     void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         EtcdProcess process = resources.register(
                 EtcdProcess.builder(folder.resolve("etcd")).flags(COST).start());
         LocalCluster cluster = resources.register(LocalCluster.start(folder.resolve("pharos"), COST));
@@ -68,6 +69,7 @@ class AuthDifferentialTest {
     }
 
     @Test
+    @Tag("campaign")
     void random_calls_get_the_same_answers() {
         AuthRequestGenerator generator = new AuthRequestGenerator(SEED, EtcdProcess.isAtLeast36());
         Set<String> seen = new TreeSet<>();

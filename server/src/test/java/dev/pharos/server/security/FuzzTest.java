@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.blackbox.Connection;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.net.Socket;
@@ -21,12 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Sends mutated handshakes and requests to a server with TLS and users. {@code -Dpharos.fuzz.seconds=3600} runs it for
- * longer, {@code -Dpharos.fuzz.seed=8} with other mutations. Keys, tokens and IDs differ in every run.
- */
+/** Sends mutated handshakes and requests to a server with TLS and users. Keys, tokens and IDs differ in every run. */
+@Timeout(180)
+@Tag("long")
 class FuzzTest {
-    private static final long SEED = Long.getLong("pharos.fuzz.seed", 7);
+    private static final long SEED = Campaigns.seed(7);
     private static final String SECRET = "only-root-may-read-this-value";
 
     @TempDir
@@ -34,24 +34,10 @@ class FuzzTest {
 
     private final Map<String, Integer> outcomes = new TreeMap<>();
 
-    /** The duration and the timeouts of the calls bound this test; its own timeout only permits long runs. */
     @Test
-    @Tag("long")
-    @Timeout(value = 1, unit = TimeUnit.DAYS)
+    @Tag("campaign")
     void mutated_input_neither_harms_the_server_nor_reaches_a_secret() throws IOException {
-        fuzz(20);
-    }
-
-    @Test
-    @Tag("nightly")
-    @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void ten_minutes_of_mutated_input_do_no_harm() throws IOException {
-        fuzz(600);
-    }
-
-    private void fuzz(int defaultSeconds) throws IOException {
-        int seconds = Integer.getInteger("pharos.fuzz.seconds", defaultSeconds);
-        System.out.println("fuzzing with -Dpharos.fuzz.seed=" + SEED + " -Dpharos.fuzz.seconds=" + seconds);
+        int seconds = Campaigns.length(20, 600);
         try (SecuredServer server = new SecuredServer(folder, "-XX:-OmitStackTraceInFastThrow");
                 Connection fuzzed = server.connect();
                 Connection fresh = server.connect()) {
@@ -123,8 +109,6 @@ class FuzzTest {
 
     /** The subject of an advisory of etcd, which read these bodies to their end. Here, they never end. */
     @Test
-    @Timeout(120)
-    @Tag("long")
     void the_peer_lease_handlers_refuse_an_unbounded_body() throws IOException {
         try (SecuredServer server = new SecuredServer(folder)) {
             for (String path : List.of("/leases", "/leases/internal")) {

@@ -3,13 +3,13 @@ package dev.pharos.server.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonParser;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.PutOption;
@@ -71,7 +71,7 @@ class SecureClientsTest {
 
     @Test
     void etcdctl_is_the_user_of_its_password_or_else_of_its_certificate() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of(ETCDCTL)), "skipped: " + ETCDCTL + " is not installed");
+        Prerequisites.program(ETCDCTL);
         String user = "--user=app:secret-of-app";
         assertThat(etcdctl("nameless", user, "put", "app/k", "v").out()).isEqualTo("OK\n");
         assertThat(etcdctl("nameless", user, "get", "other").err()).contains("permission denied");
@@ -131,10 +131,9 @@ class SecureClientsTest {
 
     @Test
     void the_python_client_logs_in() throws Exception {
-        assumeTrue(
-                Files.isExecutable(Path.of(PYTHON))
-                        && Program.run(folder, PYTHON, "-c", "import etcd3").exit() == 0,
-                "skipped: python3-etcd3 is not installed");
+        Prerequisites.program(PYTHON);
+        Prerequisites.require(
+                Program.run(folder, PYTHON, "-c", "import etcd3").exit() == 0, "the package python3-etcd3");
         Path script = folder.resolve("secure_client.py");
         try (InputStream source = getClass().getResourceAsStream("/blackbox/secure_client.py")) {
             Files.copy(Objects.requireNonNull(source), script);

@@ -1,23 +1,21 @@
 package dev.pharos.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.Program;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.etcdserverpb.HashKVResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of etcd and Pharos with mutual TLS between the members, and with authentication enabled. */
-@Tag("nightly")
 @Timeout(180)
+@Tag("nightly")
+@Tag("etcd")
 class SecureMixedClusterTest {
     private static final String APP = "permType: READWRITE key: 'app/' range_end: 'app0'";
     private static final String KEY = "key: 'app/k'";
@@ -49,7 +48,7 @@ class SecureMixedClusterTest {
 
     @BeforeEach
     void createCertificates() {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         pki = new TestPki(folder.resolve("pki"));
     }
 
@@ -109,7 +108,7 @@ class SecureMixedClusterTest {
 
     @Test
     void users_travel_in_backups_both_ways() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/etcdctl")), "skipped: etcd-client is not installed");
+        Prerequisites.program("/usr/bin/etcdctl");
         EtcdProcess first = startEtcd("first", freePeerUrl());
         connect(first.endpoint()).enableAuth().addUser("early", APP);
         String url = "http://127.0.0.1:" + FreePort.next();

@@ -11,6 +11,7 @@ import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.proxy.ServerProxy;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
@@ -40,9 +41,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Floods every method of the service descriptors, as a user and as a stranger: with the largest requests and with very
  * many, compressed and never read. They would take several times the heap. Meanwhile, another user must be served.
- * {@code -Dpharos.flood.only=.*Put} chooses methods.
+ * {@code -Dpharos.only=.*Put} chooses methods.
  */
 @Timeout(300)
+@Tag("long")
 class TenantIsolationTest {
     private static final int CONNECTIONS = 3;
     private static final int LARGE_CALLS = 70;
@@ -132,19 +134,14 @@ class TenantIsolationTest {
         return methods;
     }
 
+    /** The short form floods the methods that hold the most memory for a caller. */
     static Stream<String> methodNames() {
-        return methods().keySet().stream().filter(name -> name.matches(System.getProperty("pharos.flood.only", ".*")));
-    }
-
-    /** The method that holds the most for a caller. */
-    @Test
-    @Tag("long")
-    void a_flood_of_campaigns_harms_only_its_sender() throws IOException {
-        a_flood_of_one_method_harms_only_its_sender("v3electionpb.Election/Campaign");
+        String selected = System.getProperty("pharos.only", Campaigns.isRunning() ? ".*" : ".*/(Campaign|Multiplex)");
+        return methods().keySet().stream().filter(name -> name.matches(selected));
     }
 
     @ParameterizedTest
-    @Tag("nightly")
+    @Tag("campaign")
     @MethodSource("methodNames")
     void a_flood_of_one_method_harms_only_its_sender(String name) throws IOException {
         MethodDescriptor<?, ?> method = methods().get(name);
@@ -278,7 +275,6 @@ class TenantIsolationTest {
     }
 
     @Test
-    @Tag("long")
     void reads_that_are_larger_than_the_store_suggests_harm_only_their_sender() throws IOException {
         String large = "value: '" + FILLING.toStringUtf8() + "'";
         for (int i = 0; i < 10; i++) {
@@ -307,7 +303,6 @@ class TenantIsolationTest {
     }
 
     @Test
-    @Tag("long")
     void strangers_with_many_idle_calls_keep_nobody_from_logging_in() throws IOException {
         try (CallFlood flood = new CallFlood(proxy.port(), source, "")) {
             for (int i = 0; i < 400; i++) {
@@ -318,7 +313,6 @@ class TenantIsolationTest {
     }
 
     @Test
-    @Tag("long")
     void long_keys_end_before_they_raise_the_alarm() {
         String outcome = "OK";
         for (int i = 0; outcome.equals("OK"); i++) {

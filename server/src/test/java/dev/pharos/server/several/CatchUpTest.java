@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.WatchRecorder;
 import dev.pharos.server.chaos.ServerSettings;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.mvccpb.Event;
 import java.nio.file.Path;
@@ -20,10 +21,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests three members that keep little of their logs, so that a member that was down needs a snapshot.
- * {@code -Dpharos.several.long=true} tests all failpoints of an installation.
- */
+/** Tests three members that keep little of their logs, so that a member that was down needs a snapshot. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(240)
 @Tag("nightly")
@@ -95,8 +93,9 @@ class CatchUpTest {
     }
 
     @Test
+    @Tag("campaign")
     void an_installation_that_is_cut_off_anywhere_is_made_good_by_the_next_start() {
-        int points = Boolean.getBoolean("pharos.several.long") ? POINTS.size() : 2;
+        int points = Campaigns.isRunning() ? POINTS.size() : 2;
         for (String point : POINTS.subList(0, points)) {
             ClusterProcessMember away = cluster.follower();
             away.process().kill9();

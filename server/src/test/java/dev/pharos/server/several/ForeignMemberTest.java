@@ -3,8 +3,8 @@ package dev.pharos.server.several;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(180)
 @Tag("long")
+@Tag("etcd")
 class ForeignMemberTest {
     private static final String REFUSED = "request sent was ignored by remote peer due to cluster ID mismatch";
 
@@ -58,7 +59,7 @@ class ForeignMemberTest {
 
     @Test
     void an_etcd_is() {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         assertRefused(Program.ETCD);
     }
 }

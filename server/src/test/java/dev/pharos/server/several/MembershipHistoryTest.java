@@ -6,6 +6,7 @@ import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.server.several.ProcessCluster.Kind;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
 import java.nio.file.Path;
@@ -20,15 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Adds, promotes, moves, removes and kills random members. The member list of each member must match the changes. Set
- * the number of steps with {@code -Dpharos.several.steps=N}, and the seed with {@code -Dpharos.several.seed=N}.
- */
-@Timeout(3600)
+/** Adds, promotes, moves, removes and kills random members. The member list of each member must match the changes. */
+@Timeout(300)
 @Tag("nightly")
+@Tag("campaign")
 class MembershipHistoryTest {
-    private static final int STEPS = Integer.getInteger("pharos.several.steps", 5);
-    private static final long SEED = Long.getLong("pharos.several.seed", 1);
+    private static final int STEPS = Campaigns.length(5, 40);
+    private static final long SEED = Campaigns.seed(1);
     private static final int MAX = 5;
 
     /** The expected entry in the member list. */

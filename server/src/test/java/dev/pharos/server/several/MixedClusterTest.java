@@ -1,11 +1,9 @@
 package dev.pharos.server.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Message;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
@@ -20,10 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests clusters with Pharos members and real etcd members. {@code -Dpharos.etcd=PROGRAM} selects another etcd than the
- * installed one; {@code -Dpharos.several.long=true} also replaces all three members of a cluster.
+ * installed one.
  */
 @Timeout(240)
 @Tag("long")
+@Tag("etcd")
 class MixedClusterTest {
     private static final String UNCHECKED = "--strict-reconfig-check=false";
 
@@ -34,7 +33,7 @@ class MixedClusterTest {
 
     @BeforeEach
     void open(@TempDir(factory = MemoryFolder.class) Path folder) {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         cluster = new ProcessCluster(folder);
     }
 
@@ -169,8 +168,8 @@ class MixedClusterTest {
     }
 
     @Test
+    @Tag("nightly")
     void three_etcds_are_exchanged_one_by_one_while_a_client_writes() {
-        assumeTrue(Boolean.getBoolean("pharos.several.long"), "skipped: takes -Dpharos.several.long=true");
         List<ClusterProcessMember> former = List.of(etcd(), etcd(), etcd());
         cluster.found(former);
         try (Writer writer = new Writer(cluster)) {

@@ -2,12 +2,11 @@ package dev.pharos.server.several;
 
 import static dev.pharos.server.several.RejectedCalls.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeInfo;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
@@ -16,12 +15,15 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Downgrades a cluster of Pharos and etcd 3.6 ({@code -Dpharos.etcd=PROGRAM}) to the previous release and back. */
 @Timeout(240)
+@Tag("long")
+@Tag("etcd")
 class MixedDowngradeTest {
     private static final int MORE_THAN_ETCD_KEEPS = 6_000;
 
@@ -34,8 +36,8 @@ class MixedDowngradeTest {
 
     @BeforeEach
     void open(@TempDir(factory = MemoryFolder.class) Path folder) {
-        RealEtcd.assumeInstalled();
-        assumeTrue(EtcdProcess.version().startsWith("3.6."), "skipped: takes an etcd of 3.6 (-Dpharos.etcd=PROGRAM)");
+        EtcdProcess.requireInstalled();
+        Prerequisites.appliesOnlyIf(EtcdProcess.version().startsWith("3.6."), "The downgrade starts from etcd 3.6.");
         cluster = new ProcessCluster(folder);
     }
 

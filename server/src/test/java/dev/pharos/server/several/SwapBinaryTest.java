@@ -9,7 +9,6 @@ import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.offline.EtcdTakeover;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pharos starts on the data directories of a real etcd. */
 @Timeout(240)
 @Tag("long")
+@Tag("etcd")
 class SwapBinaryTest {
     @TempDir(factory = MemoryFolder.class)
     private Path folder;
@@ -42,7 +42,7 @@ class SwapBinaryTest {
 
     @BeforeEach
     void open() {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         cluster = new ProcessCluster(folder);
     }
 

@@ -1,15 +1,13 @@
 package dev.pharos.server.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.api.v2.V2Client;
 import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the v2 tree in clusters of Pharos and a real etcd. {@code -Dpharos.etcd=PROGRAM} selects the release. */
 @Timeout(240)
 @Tag("nightly")
+@Tag("etcd")
 class V2MixedClusterTest {
     private static final String[] FLAGS = {
         "--strict-reconfig-check=false", "--heartbeat-interval=50", "--election-timeout=500"
@@ -32,7 +31,7 @@ class V2MixedClusterTest {
 
     @BeforeEach
     void open(@TempDir(factory = MemoryFolder.class) Path folder) {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         cluster = new ProcessCluster(folder);
     }
 
@@ -58,7 +57,7 @@ class V2MixedClusterTest {
 
     @Test
     void the_tree_its_history_and_its_users_come_from_etcd_in_a_snapshot_and_go_back_in_one() {
-        assumeFalse(EtcdProcess.isAtLeast36(), "this etcd has no v2 API");
+        Prerequisites.appliesOnlyIf(!EtcdProcess.isAtLeast36(), "This etcd has no v2 API.");
         ClusterProcessMember etcd = etcdWithV2();
         cluster.found(List.of(etcd));
         long firstIndex = fill(v2(etcd));
@@ -139,7 +138,7 @@ class V2MixedClusterTest {
 
     @Test
     void writes_are_refused_while_a_member_of_etcd_36_is_in_the_cluster() {
-        assumeTrue(EtcdProcess.isAtLeast36(), "this etcd applies v2 writes");
+        Prerequisites.appliesOnlyIf(EtcdProcess.isAtLeast36(), "etcd before 3.6 applies v2 writes.");
         ClusterProcessMember etcd = cluster.make(Program.ETCD, FLAGS);
         cluster.found(List.of(etcd));
         ClusterProcessMember ours = cluster.join(etcd, ours());

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs all tests of a class against Pharos, and then against the installed etcd. If etcd isn't installed, its tests are
- * reported as skipped. In the build of Pharos, the run against etcd is one of the long tests.
+ * Runs all tests of a class against Pharos, and then against the installed etcd. The run against etcd is one of
+ * the long tests, and has etcd as its prerequisite.
  *
  * <pre>{@code
  * @EveryServer

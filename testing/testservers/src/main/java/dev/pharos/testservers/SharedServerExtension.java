@@ -1,7 +1,6 @@
 package dev.pharos.testservers;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.proxy.ServerProxy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,18 +8,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterClassTemplateInvocationCallback;
 import org.junit.jupiter.api.extension.BeforeClassTemplateInvocationCallback;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
-import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** A JUnit extension that starts a server before the tests of a class, passes it to them and stops it afterwards. */
 final class SharedServerExtension
-        implements ExecutionCondition,
-                BeforeClassTemplateInvocationCallback,
-                AfterClassTemplateInvocationCallback,
-                ParameterResolver {
+        implements BeforeClassTemplateInvocationCallback, AfterClassTemplateInvocationCallback, ParameterResolver {
     private final ServerKind kind;
     private @Nullable Path directory;
     private @Nullable TestServer server;
@@ -30,27 +24,13 @@ final class SharedServerExtension
         this.kind = kind;
     }
 
-    private boolean isInstalled() {
-        return kind != ServerKind.ETCD || EtcdProcess.isInstalled();
-    }
-
-    /** Evaluated for each test, so that reports list each skipped test with the reason. */
-    @Override
-    public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        return isInstalled()
-                ? ConditionEvaluationResult.enabled("the server is installed")
-                : ConditionEvaluationResult.disabled(EtcdProcess.program() + " is not installed");
-    }
-
     @Override
     public void beforeClassTemplateInvocation(ExtensionContext context) throws IOException, InterruptedException {
-        if (isInstalled()) {
-            Path data = Files.createTempDirectory("pharos-test");
-            directory = data;
-            TestServer started = kind.start(data);
-            proxy = ServerProxy.inFrontOf(started.endpoint());
-            server = started.behind(proxy);
-        }
+        Path data = Files.createTempDirectory("pharos-test");
+        directory = data;
+        TestServer started = kind.start(data);
+        proxy = ServerProxy.inFrontOf(started.endpoint());
+        server = started.behind(proxy);
     }
 
     @Override

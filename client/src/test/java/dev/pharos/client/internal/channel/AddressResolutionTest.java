@@ -7,6 +7,7 @@ import dev.pharos.client.Requests;
 import dev.pharos.client.internal.channel.ScriptedMember.Behavior;
 import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +16,6 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ final class AddressResolutionTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByAddress(loopback))) {
             return socket.getLocalPort();
         } catch (IOException missing) {
-            Assumptions.abort("skipped: this machine has no IPv6, " + missing.getMessage());
+            Prerequisites.appliesOnlyIf(false, "This machine has no IPv6: " + missing.getMessage());
             throw missing;
         }
     }

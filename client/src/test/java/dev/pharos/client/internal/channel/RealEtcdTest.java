@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that need separate processes, or authentication. */
 @Timeout(300)
 @Tag("long")
+@Tag("etcd")
 final class RealEtcdTest {
     @TempDir
     private Path folder;

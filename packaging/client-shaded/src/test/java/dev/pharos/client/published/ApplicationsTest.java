@@ -1,19 +1,17 @@
 package dev.pharos.client.published;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -136,24 +134,15 @@ final class ApplicationsTest {
 
     @Test
     void the_documented_project_of_gradle_builds_and_runs() throws IOException, InterruptedException {
-        Optional<String> gradle = gradle();
-        assumeTrue(gradle.isPresent(), "There is no gradle in PATH");
+        String gradle = Prerequisites.program("gradle").toString();
         Path application = application("gradle", "build.gradle", documented("groovy", "plugins"));
         Files.writeString(application.resolve("settings.gradle"), "");
-        List<String> command = new ArrayList<>(List.of(gradle.orElseThrow(), "-q", "--no-daemon", "--console=plain"));
+        List<String> command = new ArrayList<>(List.of(gradle, "-q", "--no-daemon", "--console=plain"));
         command.addAll(
                 List.of("--gradle-user-home", folder.resolve("gradle-home").toString()));
         command.addAll(List.of("-Dmaven.repo.local=" + repository(), "run", "--args=" + cluster.clientUrl()));
         assertThat(run(application, command.toArray(String[]::new)))
                 .contains("wrote a greeting under LockHandle[")
                 .endsWith("exit 0");
-    }
-
-    private static Optional<String> gradle() {
-        return Stream.of(System.getenv("PATH").split(":", -1))
-                .map(place -> Path.of(place, "gradle"))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst();
     }
 }

@@ -1,7 +1,6 @@
 package dev.pharos.server.api.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import dev.pharos.server.api.v2.V2Client.Events;
@@ -11,6 +10,7 @@ import dev.pharos.server.blackbox.Program;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,8 +46,9 @@ class V2ApiTest {
     }
 
     @Test
+    @Tag("long")
     void the_curl_commands_of_the_guide_print_what_it_shows() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/curl")), "skipped: curl is not installed");
+        Prerequisites.program("/usr/bin/curl");
         V2Client v2 = start(1);
         Await.until("the cluster version", () -> v2.get("/keys").index() == 3);
         List<String> guide = Files.readAllLines(Path.of("../docs/reference/v2.md"));

@@ -6,10 +6,11 @@ import com.google.gson.JsonObject;
 import dev.pharos.server.api.v2.V2Client.Events;
 import dev.pharos.server.api.v2.V2Client.Reply;
 import dev.pharos.server.blackbox.MemoryFolder;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.selection.Campaigns;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,6 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Sends the same v2 requests to Pharos and to a real etcd, and compares statuses, headers and bodies, byte for byte
- * except for times and ids. For other or longer runs, use {@code -Dpharos.v2.seed=N -Dpharos.v2.steps=N}.
+ * except for times and ids.
  */
 @Timeout(600)
 @Tag("long")
 class V2DifferentialTest {
 
-    private static final long SEED = Long.getLong("pharos.v2.seed", 1);
-    private static final int STEPS = Integer.getInteger("pharos.v2.steps", 1500);
+    private static final long SEED = Campaigns.seed(1);
+    private static final int STEPS = Campaigns.length(1_500, 5_000);
     private static final Pattern TTL = Pattern.compile("\"ttl\":(-?\\d+)");
     private static final List<String> VALUES =
             List.of("", "one", "two", "a+b", "%3Cb%3E%26%22%5C%0A", "%C3%A4%E2%80%A8%F0%9F%98%80");
@@ -67,8 +67,8 @@ class V2DifferentialTest {
 
     @BeforeEach
     void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        RealEtcd.assumeInstalled();
-        Assumptions.assumeFalse(EtcdProcess.isAtLeast36(), "this etcd has no v2 API");
+        EtcdProcess.requireInstalled();
+        Prerequisites.appliesOnlyIf(!EtcdProcess.isAtLeast36(), "This etcd has no v2 API.");
         process = EtcdProcess.builder(folder.resolve("etcd"))
                 .flags("--enable-v2", "--heartbeat-interval=10", "--election-timeout=100")
                 .start();
@@ -91,6 +91,7 @@ class V2DifferentialTest {
     }
 
     @Test
+    @Tag("campaign")
     void random_requests_for_keys_get_the_same_responses_and_events() throws Exception {
         String all = "/keys/?wait=true&recursive=true&stream=true";
         try (Events ours = pharos.watch(all);

@@ -15,7 +15,6 @@ import dev.pharos.raft.model.RaftMessage.VoteAnswer;
 import dev.pharos.raft.model.RaftMessage.VoteAnswer.Verdict;
 import dev.pharos.raft.model.RaftMessage.VoteRequest;
 import dev.pharos.raft.model.VoteKind;
-import dev.pharos.server.blackbox.RealEtcd;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
@@ -23,17 +22,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A {@link PeerNetwork} as the second member of a real etcd, which needs it for every majority. */
+@Tag("long")
+@Tag("etcd")
 final class RealEtcdPeerTest {
     @TempDir
     Path folder;
 
     @Test
     void a_real_etcd_is_elected_and_replicates_to_this_member() throws Exception {
-        RealEtcd.assumeInstalled();
+        EtcdProcess.requireInstalled();
         String clientUrl = EtcdProcess.freeUrl();
         String etcdPeerUrl = EtcdProcess.freeUrl();
         String localPeerUrl = EtcdProcess.freeUrl();

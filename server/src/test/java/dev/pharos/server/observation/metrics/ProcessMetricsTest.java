@@ -1,9 +1,9 @@
 package dev.pharos.server.observation.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.config.HttpOptions.MetricsDetail;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class ProcessMetricsTest {
 
     @Test
     void the_metrics_of_this_process_are_plausible() {
-        assumeTrue(Files.isDirectory(Path.of("/proc/self")), "needs /proc");
+        Prerequisites.appliesOnlyIf(Files.isDirectory(Path.of("/proc/self")), "This platform has no /proc.");
         Exposition scrape = Scrape.of(new ServerMetrics(MetricsDetail.BASIC));
         double now = Instant.now().getEpochSecond();
 

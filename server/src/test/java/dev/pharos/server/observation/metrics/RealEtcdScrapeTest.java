@@ -1,7 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.etcd.EtcdProcess;
@@ -19,10 +18,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares {@code contract.tsv} with the metrics of the etcd installed on this machine, whatever its version. */
+@Tag("long")
+@Tag("etcd")
 final class RealEtcdScrapeTest {
     /** Metrics of the Go runtime that have no counterpart in the JVM. */
     private static final Pattern GO_RUNTIME =
@@ -52,7 +54,7 @@ final class RealEtcdScrapeTest {
     @Test
     void the_contract_lists_the_metrics_of_etcd_with_type_labels_and_buckets(@TempDir Path directory)
             throws IOException, InterruptedException {
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        EtcdProcess.requireInstalled();
         Map<String, MetricContract> contract = MetricContract.byName();
 
         scrape(directory).families().forEach((name, family) -> {
@@ -73,7 +75,7 @@ final class RealEtcdScrapeTest {
 
     @Test
     void a_new_member_has_all_series_of_a_new_etcd(@TempDir Path directory) throws IOException, InterruptedException {
-        assumeTrue(EtcdProcess.isInstalled(), "etcd is not installed");
+        EtcdProcess.requireInstalled();
         Set<String> etcd = series(scrape(Files.createDirectory(directory.resolve("etcd"))));
 
         try (LocalCluster cluster = LocalCluster.start(directory.resolve("pharos"), "--metrics=extensive")) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,6 @@ import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -39,14 +39,13 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    static void assumeInstalled() {
-        Assumptions.assumeTrue(
-                CHROMIUM.canExecute() && DRIVER.canExecute(),
-                "the console's tests need a browser: apt-get install chromium chromium-driver");
+    static void requireInstalled() {
+        Prerequisites.require(
+                CHROMIUM.canExecute() && DRIVER.canExecute(), "the packages chromium and chromium-driver");
     }
 
     static Browser start() {
-        assumeInstalled();
+        requireInstalled();
         ChromeOptions options = new ChromeOptions()
                 .setBinary(CHROMIUM)
                 .addArguments("--headless", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--lang=en-US")

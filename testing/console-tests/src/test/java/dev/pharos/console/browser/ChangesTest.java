@@ -17,11 +17,11 @@ import dev.pharos.recipes.lock.LockHandle;
 import dev.pharos.recipes.queue.WorkQueue;
 import dev.pharos.recipes.topic.Topic;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -386,8 +385,7 @@ class ChangesTest {
 
     @Test
     void a_real_haproxy_shows_its_generations_and_is_rolled_back(@TempDir Path home) throws Exception {
-        Assumptions.assumeTrue(
-                Files.isExecutable(Path.of("/usr/sbin/haproxy")), "this test needs HAProxy: apt-get install haproxy");
+        Prerequisites.program("/usr/sbin/haproxy");
         String instance = "{\"host\":\"127.0.0.1\",\"ports\":{\"http\":%d}}";
         shop.client.kv().put("edge/web/instances/web-1", instance.formatted(9001));
         shop.client.kv().put("edge/web/settings", "{\"check\":\"off\"}");

@@ -104,7 +104,7 @@ class FailuresTest {
 
     @Test
     void a_full_store_and_a_certificate_that_expires_are_explained(@TempDir Path folder) throws Exception {
-        Browser.assumeInstalled();
+        Browser.requireInstalled();
         TestCertificate certificate = TestCertificate.create(folder, "server");
         String[] flags = {
             "--quota-backend-bytes=200000",

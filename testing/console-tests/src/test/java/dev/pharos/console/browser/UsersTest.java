@@ -131,7 +131,7 @@ class UsersTest {
 
     @Test
     void a_jwt_that_a_change_of_roles_has_outdated_is_replaced_over_tls(@TempDir Path folder) throws Exception {
-        Browser.assumeInstalled();
+        Browser.requireInstalled();
         TestCertificate certificate = TestCertificate.create(folder, "server");
         Path key = Files.writeString(folder.resolve("jwt"), "0123456789abcdef0123456789abcdef");
         try (Browser browser = Browser.start();

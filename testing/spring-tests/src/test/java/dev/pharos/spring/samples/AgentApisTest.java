@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalMemberAddress;
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.URI;
@@ -46,7 +47,7 @@ class AgentApisTest extends ProcessFixture {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final int consul = LocalMemberAddress.reservePort();
     private final int eureka = LocalMemberAddress.reservePort();
-    private final long seed = Long.getLong("pharos.seed", System.nanoTime());
+    private final long seed = Campaigns.seed(System.nanoTime());
     private final Random random = new Random(seed);
     private LocalCluster cluster;
 
@@ -146,7 +147,7 @@ class AgentApisTest extends ProcessFixture {
         await().until(() -> get("http://127.0.0.1:" + real + "/eureka/apps").contains("<applications>"));
         Set<Integer> statuses = new HashSet<>();
         Deque<String> history = new ArrayDeque<>();
-        for (int round = 0; round < Integer.getInteger("pharos.differential.rounds", 1000); round++) {
+        for (int round = 0; round < 1000; round++) {
             String app = any("orders", "stock");
             String id = app + ":" + any("1", "2");
             List<String> change = randomChange(app, id);

@@ -1,6 +1,7 @@
 package dev.pharos.testkit.etcd;
 
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -47,6 +48,7 @@ public final class EtcdProcess implements AutoCloseable {
      * @param folder for the log, and by default for the data; created if it is missing
      */
     public static Builder builder(Path folder) {
+        requireInstalled();
         return new Builder(folder);
     }
 
@@ -60,15 +62,18 @@ public final class EtcdProcess implements AutoCloseable {
      * it. An older tool leaves the backup's members in the database, where newer releases look for them.
      */
     public static Path restoreProgram() {
-        return isAtLeast36() ? PROGRAM.resolveSibling("etcdutl") : Path.of("/usr/bin/etcdctl");
+        return Prerequisites.program(
+                isAtLeast36() ? PROGRAM.resolveSibling("etcdutl").toString() : "/usr/bin/etcdctl");
     }
 
-    public static boolean isInstalled() {
-        return Files.isExecutable(PROGRAM);
+    /** Declares etcd as a {@linkplain Prerequisites#require prerequisite} of the running test. */
+    public static void requireInstalled() {
+        Prerequisites.program(PROGRAM.toString());
     }
 
     /** Returns the version of the program, such as {@code 3.4.23}. */
     public static String version() {
+        requireInstalled();
         try (InputStream out =
                 new ProcessBuilder(PROGRAM.toString(), "--version").start().getInputStream()) {
             String text = new String(out.readAllBytes(), StandardCharsets.UTF_8);

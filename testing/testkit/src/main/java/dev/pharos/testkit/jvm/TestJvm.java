@@ -1,5 +1,6 @@
 package dev.pharos.testkit.jvm;
 
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,10 +21,15 @@ public final class TestJvm {
             ? List.of()
             : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
+    /** The root POM tunes most test JVMs for a short life. Their child processes follow them. */
+    private static final List<String> TUNING = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(option -> option.matches("-XX:.?(TieredStopAtLevel|BytecodeVerificationRemote).*"))
+            .toList();
+
     private TestJvm() {}
 
     /**
-     * Returns the command that runs a class of this test's class path. The JVM is tuned for a short life.
+     * Returns the command that runs a class of this test's class path. It uses the same compilers as the test.
      *
      * @param options further options of the JVM; the last one of a kind wins
      */
@@ -42,8 +48,9 @@ public final class TestJvm {
     }
 
     static List<String> start(String... options) {
-        List<String> command = new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
+        List<String> command =
+                new ArrayList<>(List.of(JAVA, OPTIONS, "-XX:+UseSerialGC", "-XX:+UnlockDiagnosticVMOptions"));
+        command.addAll(TUNING);
         command.add("-Djava.library.path=" + NativeFolder.path());
         command.addAll(NO_WARNINGS);
         command.addAll(List.of(options));

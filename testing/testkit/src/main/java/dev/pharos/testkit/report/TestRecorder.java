@@ -27,7 +27,7 @@ public final class TestRecorder implements TestExecutionListener {
 
     @Override
     public void executionStarted(TestIdentifier test) {
-        // A class is directly below its engine. A suite counts as one class.
+        // A class is directly below its engine.
         if (test.getUniqueIdObject().getSegments().size() == 2) {
             starts.put(test.getUniqueId(), new double[] {System.nanoTime() / 1e9, processorSeconds()});
         }

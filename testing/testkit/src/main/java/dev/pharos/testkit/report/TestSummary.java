@@ -29,7 +29,7 @@ public final class TestSummary {
     /**
      * Deletes the records of the last run, and prepares the summary.
      *
-     * @param arguments the folder of {@link TestRecorder}, and a sentence about the tests that this run leaves out
+     * @param arguments the folder of {@link TestRecorder}, and the tag expression that selects the tests
      */
     public static void main(String... arguments) throws IOException {
         Path folder = Files.createDirectories(Path.of(arguments[0]));
@@ -53,7 +53,7 @@ public final class TestSummary {
     }
 
     /** Returns the summary; empty if no test has run. */
-    static String of(Path folder, String leftOut) throws IOException {
+    static String of(Path folder, String selection) throws IOException {
         List<String[]> times = new ArrayList<>();
         Map<String, Set<String>> skipped = new TreeMap<>();
         for (Path file : files(folder)) {
@@ -62,9 +62,7 @@ public final class TestSummary {
                 if (fields[0].equals("time")) {
                     times.add(fields);
                 } else if (fields[0].equals("skipped")) {
-                    skipped.computeIfAbsent(
-                                    fields[1].replaceFirst("^(Assumption failed: )?(skipped: )?", ""),
-                                    reason -> new TreeSet<>())
+                    skipped.computeIfAbsent(fields[1], reason -> new TreeSet<>())
                             .add(fields[2].replaceFirst(".*\\.", ""));
                 }
             }
@@ -79,8 +77,8 @@ public final class TestSummary {
                 .limit(SLOWEST)
                 .forEach(fields -> text.append("  %4.0f s, %3.0f s of a processor: %s%n"
                         .formatted(Double.parseDouble(fields[1]), Double.parseDouble(fields[2]), fields[3])));
-        text.append(skipped.isEmpty() ? "No test was skipped for lack of a program or a permission.\n" : "Skipped:\n");
+        text.append(skipped.isEmpty() ? "No test was skipped.\n" : "Skipped:\n");
         skipped.forEach((reason, classes) -> text.append("  " + reason + " (" + String.join(", ", classes) + ")\n"));
-        return text + leftOut.replaceAll("\\s+", " ").strip() + "\n";
+        return text + "The selected tags were \"" + selection + "\". docs/internals/testing.md describes all tiers.\n";
     }
 }

@@ -14,7 +14,8 @@ class TestkitArchitectureTest {
             .allow("tls")
             .allow("port")
             .allow("await")
-            .allow("etcd", "port")
+            .allow("selection")
+            .allow("etcd", "port", "selection")
             .allow("history")
             .allow("linearizability", "history")
             .allow("linearizability.models", "linearizability", "history");

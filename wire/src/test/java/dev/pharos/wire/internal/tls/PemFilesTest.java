@@ -3,13 +3,13 @@ package dev.pharos.wire.internal.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ final class PemFilesTest {
     @CsvSource({"RSA, RSA PRIVATE KEY", "EC, EC PRIVATE KEY"})
     void a_key_in_a_traditional_format_is_read(String algorithm, String title)
             throws IOException, InterruptedException {
-        Assumptions.assumeTrue(Files.isExecutable(OPENSSL), "skipped: " + OPENSSL + " is not installed");
+        Prerequisites.program(OPENSSL.toString());
         TestCertificate made = TestCertificate.create(folder, "made", algorithm, SUBJECTS);
         Path old = folder.resolve("old.key");
         Process openssl = new ProcessBuilder(
