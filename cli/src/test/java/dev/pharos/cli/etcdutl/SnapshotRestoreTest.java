@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DataDirContent;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -274,7 +274,7 @@ class SnapshotRestoreTest {
                 .contains("bumping latest revision\t{\"latest-revision\": " + lastRevision(saved))
                 .contains("marking revision compacted\t{\"revision\": " + (lastRevision(saved) + 1000));
         Path twin = directory.resolve("twin");
-        copy(data, twin);
+        DirectoryTrees.copy(data, twin);
         try (RunningPharos running = RunningPharos.start(member, data);
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
@@ -294,14 +294,6 @@ class SnapshotRestoreTest {
                 .isEqualTo(saved.state().pairs().get(lastRevision(saved)));
         org.assertj.core.api.Assertions.assertThatThrownBy(() -> client.rangeAt(lastRevision(saved)))
                 .hasMessageContaining("required revision has been compacted");
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path each : all.toList()) {
-                Files.copy(each, to.resolve(from.relativize(each).toString()));
-            }
-        }
     }
 
     @Test

@@ -8,14 +8,13 @@ import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.error.EtcdError;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +59,7 @@ final class WatchRecoveryTest {
                 Client client = Client.connect(cluster.endpoint())) {
             client.kv().put("a", "old");
             cluster.member(0).stop();
-            copy(data, backup);
+            DirectoryTrees.copy(data, backup);
             cluster.member(0).start();
             client.watch(WatchOptions.prefix("").withInitialState(), recordingListener);
             for (int i = 0; i < 10; i++) {
@@ -70,7 +69,7 @@ final class WatchRecoveryTest {
             recordingListener.await(Map.of("a", "lost", "b", "lost")::equals);
             cluster.member(0).stop();
             DurableDirectories.remove(data);
-            copy(backup, data);
+            DirectoryTrees.copy(backup, data);
             cluster.member(0).start();
             recordingListener.await(Map.of("a", "old")::equals);
             client.kv().put("c", "new");
@@ -131,14 +130,6 @@ final class WatchRecoveryTest {
             client.watch(WatchOptions.prefix("").withInitialState(), recordingListener);
             replaceCluster(cluster, proxy, direct, List.of(recordingListener));
             recordingListener.await(Map.of("a", "new")::equals);
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
         }
     }
 }

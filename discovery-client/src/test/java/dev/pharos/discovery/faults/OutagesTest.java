@@ -15,6 +15,7 @@ import dev.pharos.discovery.registration.RegistrationState;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -165,7 +165,7 @@ final class OutagesTest {
         try (Registration a = register(discovery, "a")) {
             SnapshotWaiter.awaitAvailable(view, Set.of("a"));
             cluster.member(0).stop();
-            copy(data, backup);
+            DirectoryTrees.copy(data, backup);
             cluster.member(0).start();
             try (Registration b = register(discovery, "b")) {
                 SnapshotWaiter.awaitAvailable(view, BOTH);
@@ -173,7 +173,7 @@ final class OutagesTest {
                 view.addListener((before, after) -> seen.add(after));
                 cluster.member(0).stop();
                 DurableDirectories.remove(data);
-                copy(backup, data);
+                DirectoryTrees.copy(backup, data);
                 cluster.member(0).start();
                 // The backup has the lease that both share, so only the watch of its key tells b that it is missing.
                 Await.until(
@@ -209,13 +209,5 @@ final class OutagesTest {
             assertThat(pending.state()).isEqualTo(RegistrationState.PENDING);
         }
         assertThat(a.instance().id()).isEqualTo("a");
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> all = Files.walk(from)) {
-            for (Path path : all.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path)));
-            }
-        }
     }
 }

@@ -3,6 +3,7 @@ package dev.pharos.haproxy.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.testkit.disk.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +46,8 @@ final class AtomicFileWriterTest {
     @Test
     @Tag("long")
     void a_full_disk_leaves_the_old_file() throws Exception {
-        try (SmallDisk disk = SmallDisk.mount(folder.resolve("small"), 64)) {
-            Path file = Files.writeString(disk.folder().resolve("haproxy.cfg"), "old");
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("small"), 64 << 10)) {
+            Path file = Files.writeString(disk.path().resolve("haproxy.cfg"), "old");
             Path filling = disk.fill();
             List<TextFile> next = List.of(new TextFile(file, "new".repeat(10_000)));
             assertThatThrownBy(() -> AtomicFileWriter.put(next)).isInstanceOf(IOException.class);

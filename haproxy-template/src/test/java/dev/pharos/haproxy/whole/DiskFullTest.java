@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.haproxy.files.SmallDisk;
 import dev.pharos.haproxy.rig.RealHaproxy;
 import dev.pharos.haproxy.rig.TemplateProcess;
 import dev.pharos.haproxy.rig.TestWebServer;
 import dev.pharos.haproxy.rig.Traffic;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.disk.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -38,14 +38,14 @@ final class DiskFullTest {
     @Test
     void spare_servers_are_filled_as_soon_as_there_is_room_on_the_disk() throws Exception {
         RealHaproxy.program();
-        try (SmallDisk disk = SmallDisk.mount(folder.resolve("home"), 200);
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("home"), 200 << 10);
                 LocalCluster cluster = LocalCluster.start(folder.resolve("server"));
                 DiscoveryClient discovery = DiscoveryClient.connect(cluster.endpoint());
                 TestWebServer a = TestWebServer.start("a");
                 TestWebServer b = TestWebServer.start("b");
                 Registration first = discovery.register(offer(a));
-                TemplateProcess process = TemplateProcess.start(
-                        disk.folder(), cluster.endpoint(), "--static-servers", "--set=slots=10")) {
+                TemplateProcess process =
+                        TemplateProcess.start(disk.path(), cluster.endpoint(), "--static-servers", "--set=slots=10")) {
             process.awaitServers(SERVICE, Set.of("a"));
             try (Traffic traffic = Traffic.start(process.port(), SERVICE, 4)) {
                 Path filling = disk.fill();

@@ -10,6 +10,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.DelayingProxy;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Files;
@@ -21,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -277,11 +277,7 @@ final class PersistentKeyTest {
                 Session shared = Session.open(slow, Duration.ofMinutes(10))) {
             Path data = folder.resolve("member");
             cluster.member(0).stop();
-            try (Stream<Path> files = Files.walk(data)) {
-                for (Path file : files.toList()) {
-                    Files.copy(file, aside.resolve(folder.relativize(file)));
-                }
-            }
+            DirectoryTrees.copy(data, aside.resolve("member"));
             cluster.member(0).start();
             holdsNextTask.set(true);
             try (PersistentKey key = PersistentKey.start(shared, "a", "1")) {

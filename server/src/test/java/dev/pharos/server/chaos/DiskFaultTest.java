@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.testkit.disk.SmallDisk;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
@@ -79,7 +80,7 @@ class DiskFaultTest {
 
     @Test
     void a_full_disk_stops_the_server_and_more_room_starts_it_again() throws IOException, InterruptedException {
-        try (SmallDisk disk = SmallDisk.mount(Files.createDirectory(folder.resolve("small")), 150)) {
+        try (SmallDisk disk = SmallDisk.mount(folder.resolve("small"), 150 << 20)) {
             Path ballast = disk.path().resolve("ballast");
             try (RandomAccessFile file = new RandomAccessFile(ballast.toFile(), "rw")) {
                 for (int i = 0; i < 40; i++) {

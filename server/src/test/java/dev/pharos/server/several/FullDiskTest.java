@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.chaos.ServerSettings;
-import dev.pharos.server.chaos.SmallDisk;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.disk.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @Tag("nightly")
 class FullDiskTest {
-    private static final int DISK_MEGABYTES = 220;
+    private static final int DISK_BYTES = 220 << 20;
     private static final long ROOM_LEFT = 16L << 20;
 
     @TempDir(factory = MemoryFolder.class)
@@ -25,7 +26,7 @@ class FullDiskTest {
     @Test
     void a_snapshot_that_does_not_fit_on_the_disk_is_taken_in_once_there_is_room() throws Exception {
         Path third = Files.createDirectory(folder.resolve("p3"));
-        try (SmallDisk disk = SmallDisk.mount(third, DISK_MEGABYTES);
+        try (SmallDisk disk = SmallDisk.mount(third, DISK_BYTES);
                 ProcessCluster cluster = ProcessCluster.ofThree(folder, ServerSettings::forgetful)) {
             ClusterProcessMember small = cluster.members().get(2);
             assertThat(small.name()).isEqualTo("p3");

@@ -16,6 +16,7 @@ class TestkitArchitectureTest {
             .allow("await")
             .allow("selection")
             .allow("etcd", "port", "selection")
+            .allow("disk", "selection")
             .allow("history")
             .allow("linearizability", "history")
             .allow("linearizability.models", "linearizability", "history");
