@@ -11,6 +11,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.testkit.process.Signals;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.ServerProcesses;
@@ -169,11 +170,11 @@ final class SiteFaultsTest {
     /** Each agent in turn wakes up after the other one has taken over, and believes that it is still active. */
     private void pauseAgents(Line line) throws Exception {
         for (Process agent : line.agents()) {
-            TestAgent.run("kill", "-STOP", Long.toString(agent.pid()));
+            Signals.send("STOP", agent);
             write(line);
             line.target().awaitCopy(line.source(), PREFIX);
             write(line);
-            TestAgent.run("kill", "-CONT", Long.toString(agent.pid()));
+            Signals.send("CONT", agent);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.process.Signals;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -99,9 +100,9 @@ final class RegisterProcessTest {
             try (ServerSocket open = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 assertThat(lines.readLine()).isEqualTo(name + ": registered at 10.0.0.7:" + open.getLocalPort());
                 assertThat(instances("orders").get(0)).contains("\"tags\":[\"a\",\"b\"]");
-                send("HUP", process);
+                Signals.send("HUP", process);
                 assertThat(lines.readLine()).isEqualTo("received HUP");
-                send("TERM", process);
+                Signals.send("TERM", process);
                 assertThat(lines.readLine()).isEqualTo(name + ": deregistered");
                 assertThat(lines.readLine()).isEqualTo("received TERM");
                 assertThat(exitCode(process)).isEqualTo(7);
@@ -110,12 +111,6 @@ final class RegisterProcessTest {
         } finally {
             process.destroyForcibly();
         }
-    }
-
-    /** Uses a shell, because {@link Process#destroy} also closes the streams of the process. */
-    private static void send(String signal, Process process) throws IOException, InterruptedException {
-        String line = "kill -" + signal + " " + process.pid();
-        assertThat(exitCode(new ProcessBuilder("/bin/sh", "-c", line).start())).isZero();
     }
 
     @Test
@@ -134,7 +129,7 @@ final class RegisterProcessTest {
         try (BufferedReader lines = process.inputReader()) {
             assertThat(lines.readLine()).isEqualTo("started");
             assertThat(lines.readLine()).endsWith(": waiting, because no server responds");
-            send("TERM", process);
+            Signals.send("TERM", process);
             assertThat(lines.readLine()).isEqualTo("received TERM");
             assertThat(exitCode(process)).isEqualTo(7);
         } finally {
@@ -152,11 +147,11 @@ final class RegisterProcessTest {
             assertThat(changes.readLine()).endsWith("  alone/x  weight 100 -> 5");
             client.kv().put("discovery/alone/settings", "{\"guard\":\"off\"}");
             assertThat(changes.readLine()).endsWith("  alone  settings - -> guard=off");
-            send("TERM", process);
+            Signals.send("TERM", process);
             assertThat(exitCode(process)).isZero();
             assertThat(changes.readLine()).endsWith("  alone/x  status up -> draining");
             assertThat(changes.readLine()).endsWith("  alone/x  gone, was draining, weight 5, at h:80");
-            send("TERM", watching);
+            Signals.send("TERM", watching);
             assertThat(exitCode(watching)).isZero();
         } finally {
             watching.destroyForcibly();

@@ -1,8 +1,8 @@
 package dev.pharos.client;
 
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.process.Signals;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
  * An etcd cluster of separate processes. Uses the program that {@code -Dpharos.etcd=FILE} names, or the installed one.
  */
 public final class RealEtcd implements AutoCloseable {
-
     private final Path folder;
     private final List<String> clients = new ArrayList<>();
     private final List<String> peers = new ArrayList<>();
@@ -78,9 +77,8 @@ public final class RealEtcd implements AutoCloseable {
     }
 
     /** Suspends or resumes a member with the signal STOP or CONT. */
-    public void signal(int number, String signal) throws IOException, InterruptedException {
-        String pid = String.valueOf(processes.get(number).process().pid());
-        new ProcessBuilder("kill", "-" + signal, pid).start().waitFor();
+    public void signal(int number, String signal) throws InterruptedException {
+        Signals.send(signal, processes.get(number).process());
     }
 
     public void restart(int number) {

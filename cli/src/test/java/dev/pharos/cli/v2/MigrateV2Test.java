@@ -7,11 +7,11 @@ import com.google.protobuf.ByteString;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.cli.v2.V2Cluster.Server;
 import dev.pharos.client.Client;
+import dev.pharos.testkit.process.Signals;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,13 +222,6 @@ final class MigrateV2Test {
         assertThat(V2Tool.OURS.run(variables, "-u ann:two user list", "").err()).contains("\nHint: ");
     }
 
-    private void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("/bin/sh", "-c", "kill -" + name + " " + following.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
-    }
-
     @ParameterizedTest
     @EnumSource
     void watch_follows_all_kinds_of_changes_until_the_cut_over(Server server) throws Exception {
@@ -253,18 +246,18 @@ final class MigrateV2Test {
 
         cluster.put("/missed", "value=7");
         awaitV3Keys(Map.of("/foreign", "0", "/beat", "6", "/missed", "7"));
-        signal("STOP");
+        Signals.send("STOP", following);
         cluster.put("/busy", "value=first");
         cluster.delete("/missed");
         for (int i = 0; i <= 1_000; i++) {
             cluster.put("/busy", "value=" + i);
         }
-        signal("CONT");
+        Signals.send("CONT", following);
         awaitErrorLine("the requested history has been cleared");
         awaitV3Keys(Map.of("/foreign", "0", "/beat", "6", "/busy", "1000"));
 
         cluster.put("/beat", "refresh=true", "ttl=5000");
-        signal("TERM");
+        Signals.send("TERM", following);
         assertThat(following.waitFor()).isZero();
         assertThat(ttl("/beat")).isBetween(4_900L, 5_002L);
     }

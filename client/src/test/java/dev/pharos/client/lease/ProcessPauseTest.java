@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.process.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,24 +60,16 @@ final class ProcessPauseTest {
                     .start();
             try (BufferedReader output = process.inputReader()) {
                 long lease = Long.parseLong(output.readLine());
-                signal("STOP", process);
+                Signals.send("STOP", process);
                 Await.until(() -> client.leases().find(lease).isEmpty());
                 while (output.ready()) {
                     assertThat(output.readLine()).isNotEqualTo("LOST");
                 }
-                signal("CONT", process);
+                Signals.send("CONT", process);
                 assertThat(output.readLine()).isEqualTo("LOST");
             } finally {
                 process.destroyForcibly();
             }
         }
-    }
-
-    private static void signal(String name, Process process) throws IOException, InterruptedException {
-        int status = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                .inheritIO()
-                .start()
-                .waitFor();
-        assertThat(status).isZero();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.client.Client;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.process.Signals;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -33,13 +34,13 @@ final class PausedHolderTest {
             try (BufferedReader output = holder.inputReader();
                     BufferedWriter input = holder.outputWriter()) {
                 assertThat(output.readLine()).isEqualTo("holds");
-                signal("STOP", holder);
+                Signals.send("STOP", holder);
                 try (LockHandle next = DistributedLock.of(session, "paused").acquire(TIMEOUT);
                         LockHandle permit =
                                 DistributedSemaphore.of(session, "permits", 1).acquire(TIMEOUT)) {
                     input.write("?\n");
                     input.flush();
-                    signal("CONT", holder);
+                    Signals.send("CONT", holder);
                     assertThat(output.readLine())
                             .isEqualTo("lock: safe false, writes false; permit: safe false, writes false");
                     assertThat(next.isHeldSafely() && permit.isHeldSafely()).isTrue();
@@ -62,12 +63,5 @@ final class PausedHolderTest {
                         "permits")
                 .redirectError(Redirect.INHERIT)
                 .start();
-    }
-
-    private static void signal(String name, Process process) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                        .start()
-                        .waitFor())
-                .isZero();
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.testservers;
 
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.process.Signals;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -53,24 +54,11 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     public void pause() throws InterruptedException {
-        signal("STOP");
+        Signals.send("STOP", process);
     }
 
     public void resume() throws InterruptedException {
-        signal("CONT");
-    }
-
-    private void signal(String name) throws InterruptedException {
-        try {
-            int code = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                    .start()
-                    .waitFor();
-            if (code != 0) {
-                throw new IllegalStateException("could not send SIG" + name + " to " + process);
-            }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        Signals.send("CONT", process);
     }
 
     @Override

@@ -1,10 +1,9 @@
 package dev.pharos.console.browser;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.pharos.server.ServerMain;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.process.Signals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,11 +34,8 @@ record ChildJvm(Process process) implements AutoCloseable {
                 "--initial-advertise-peer-urls=" + member.peerUrl());
     }
 
-    void signal(String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
-                        .start()
-                        .waitFor())
-                .isZero();
+    void signal(String name) throws InterruptedException {
+        Signals.send(name, process);
     }
 
     void kill() {

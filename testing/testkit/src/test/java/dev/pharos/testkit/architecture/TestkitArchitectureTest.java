@@ -17,6 +17,7 @@ class TestkitArchitectureTest {
             .allow("selection")
             .allow("etcd", "port", "selection")
             .allow("disk", "selection")
+            .allow("process")
             .allow("history")
             .allow("linearizability", "history")
             .allow("linearizability.models", "linearizability", "history");

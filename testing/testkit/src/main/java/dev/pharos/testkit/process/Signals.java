@@ -1,0 +1,25 @@
+package dev.pharos.testkit.process;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Sends POSIX signals. Unlike {@link Process#destroy}, this leaves the streams of the process open. */
+public final class Signals {
+    private Signals() {}
+
+    /**
+     * Sends a signal such as {@code STOP}, {@code CONT} or {@code TERM}.
+     *
+     * @throws IllegalStateException if that fails, for example because the process has ended
+     */
+    public static void send(String signal, Process process) throws InterruptedException {
+        ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid());
+        try {
+            if (kill.start().waitFor() != 0) {
+                throw new IllegalStateException("could not send SIG" + signal + " to " + process);
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+}

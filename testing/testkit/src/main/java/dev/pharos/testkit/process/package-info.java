@@ -1,0 +1,5 @@
+/** Control of the processes that tests start. */
+@NullMarked
+package dev.pharos.testkit.process;
+
+import org.jspecify.annotations.NullMarked;
