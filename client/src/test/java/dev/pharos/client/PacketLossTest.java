@@ -2,9 +2,9 @@ package dev.pharos.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.client.lease.Await;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.lease.Renewals;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.server.embedded.LocalCluster;
@@ -82,7 +82,7 @@ final class PacketLossTest {
             assertThat(client.kv().get("a")).isEmpty();
             client.kv().put("a", "1");
             assertThat(nextValues(1)).containsExactly("1");
-            Await.untilRenewed(lease);
+            Renewals.awaitNext(lease);
             assertThat(lease.state()).isEqualTo(LeaseState.HELD);
         }
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.cli.v2.V2Cluster.Server;
 import dev.pharos.client.Client;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.process.Signals;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -89,7 +90,7 @@ final class MigrateV2Test {
     }
 
     private void awaitV3Keys(Map<String, String> expected) throws InterruptedException {
-        V2Cluster.await(() -> v3Keys().equals(expected));
+        Await.until(() -> v3Keys().equals(expected));
     }
 
     @ParameterizedTest
@@ -239,7 +240,7 @@ final class MigrateV2Test {
         cluster.put("/beat", "refresh=true", "ttl=1000");
         cluster.put("/d", "dir=true", "prevExist=true", "ttl=500");
         awaitV3Keys(Map.of("/foreign", "0", "/d/a", "1", "/d/_h/b", "2", "/replaced", "4", "/beat", "6"));
-        V2Cluster.await(() -> ttl("/beat") > 900 && ttl("/d/a") > 400 && ttl("/d/_h/b") > 400);
+        Await.until(() -> ttl("/beat") > 900 && ttl("/d/a") > 400 && ttl("/d/_h/b") > 400);
         cluster.delete("/d");
         cluster.put("/replaced", "dir=true");
         awaitV3Keys(Map.of("/foreign", "0", "/beat", "6"));

@@ -6,6 +6,7 @@ import dev.pharos.cli.v2.client.V2ClientOptions;
 import dev.pharos.cli.v2.client.V2KeysResult;
 import dev.pharos.cli.v2.client.V2Request;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.wire.internal.tls.ClientTls;
@@ -14,8 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A running cluster with the v2 API, of Pharos or of the installed etcd. */
@@ -25,10 +24,6 @@ final class V2Cluster implements AutoCloseable {
     enum Server {
         PHAROS,
         ETCD
-    }
-
-    interface Condition {
-        boolean isMet() throws InterruptedException;
     }
 
     private final String url;
@@ -84,7 +79,7 @@ final class V2Cluster implements AutoCloseable {
         }
         V2Cluster cluster = new V2Cluster(members.get(0).clientUrl(), () -> members.forEach(EtcdProcess::kill));
         try {
-            await(() -> V2Tool.OURS.run(cluster, "cluster-health").status() == 0);
+            Await.until(() -> V2Tool.OURS.run(cluster, "cluster-health").status() == 0);
         } catch (AssertionError failure) {
             cluster.close();
             throw failure;
@@ -97,16 +92,6 @@ final class V2Cluster implements AutoCloseable {
         return EtcdProcess.builder(data.resolveSibling(data.getFileName() + "-log"))
                 .dataDir(data)
                 .flags("--enable-v2");
-    }
-
-    static void await(Condition condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.isMet()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("the condition wasn't met within " + TIMEOUT);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
     }
 
     String url() {
@@ -135,18 +120,19 @@ final class V2Cluster implements AutoCloseable {
 
     /** Raises the index of the empty tree to this value, however many changes the start of the server has made. */
     void advanceIndexTo(long index) throws InterruptedException {
-        await(() -> {
+        Await.until(() -> {
             try {
                 return !client.send(new V2Request("GET", "/version")).body().contains("not_decided");
             } catch (V2CallException notYet) {
                 return false;
             }
         });
-        await(() -> put("/_index").storeIndex() >= index);
+        Await.until(() -> put("/_index").storeIndex() >= index);
     }
 
     void awaitWatcher() throws InterruptedException {
-        await(() -> client.send(new V2Request("GET", "/v2/stats/store")).json().number("watchers") > 0);
+        Await.until(() ->
+                client.send(new V2Request("GET", "/v2/stats/store")).json().number("watchers") > 0);
     }
 
     @Override

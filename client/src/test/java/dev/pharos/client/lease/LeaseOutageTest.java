@@ -34,7 +34,7 @@ final class LeaseOutageTest {
                 KeepAliveLease lease = leaseWithKey(client, Duration.ofSeconds(9))) {
             cluster.member(0).stop();
             cluster.member(0).start();
-            Await.untilRenewed(lease);
+            Renewals.awaitNext(lease);
             assertThat(lease.state()).isEqualTo(LeaseState.HELD);
             assertThat(client.kv().get("bound")).isPresent();
         }
@@ -50,13 +50,13 @@ final class LeaseOutageTest {
             try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(follower.endpoint());
                     Client client = Client.connect(proxy.endpoint(), leader.endpoint(), other.endpoint());
                     KeepAliveLease lease = leaseWithKey(client, Duration.ofSeconds(9))) {
-                Await.untilRenewed(lease);
+                Renewals.awaitNext(lease);
                 proxy.dropRequests();
                 proxy.dropResponses();
-                Await.untilRenewed(lease);
+                Renewals.awaitNext(lease);
                 assertThat(lease.state()).isNotEqualTo(LeaseState.LOST);
                 leader.stop();
-                Await.untilRenewed(lease);
+                Renewals.awaitNext(lease);
                 assertThat(lease.state()).isNotEqualTo(LeaseState.LOST);
                 assertThat(client.kv().get("bound")).isPresent();
             }

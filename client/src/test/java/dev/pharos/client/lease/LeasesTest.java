@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ClientTestBase;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.error.EtcdError;

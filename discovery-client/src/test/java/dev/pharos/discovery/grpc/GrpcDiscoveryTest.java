@@ -15,6 +15,7 @@ import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.SiteKeys;
@@ -120,9 +121,7 @@ final class GrpcDiscoveryTest {
     }
 
     private static void awaitAnswerFrom(String name, ManagedChannel channel) {
-        while (!TestGrpcServer.ask(channel).equals(name)) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> TestGrpcServer.ask(channel).equals(name));
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.pharos.discovery.health.probe.SelfReportProbe;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
@@ -85,12 +86,10 @@ final class HealthPublicationTest {
                 Client client = Client.connect(cluster.endpoint());
                 DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
                 Registration registration = discovery.register(REQUEST.checks(HealthCheck.reported("cache", report)))) {
-            while (!client.kv()
+            Await.until(() -> client.kv()
                     .get(KEY)
                     .filter(HealthPublicationTest::hasReason)
-                    .isPresent()) {
-                Thread.onSpinWait();
-            }
+                    .isPresent());
             report.passing();
             assertThat(read(awaitStatus(client, InstanceStatus.UP)).attributes().metadata())
                     .isEmpty();

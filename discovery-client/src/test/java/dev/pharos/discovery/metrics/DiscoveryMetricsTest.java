@@ -15,6 +15,7 @@ import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.ConsumerAck;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class DiscoveryMetricsTest {
     private static final Duration LIMIT = Duration.ofMinutes(10);
-    private static final long POLL_NANOS = 1_000_000;
 
     @TempDir
     private static Path folder;
@@ -150,13 +149,11 @@ final class DiscoveryMetricsTest {
     }
 
     private static void await(SimpleMeterRegistry registry, DiscoveryMeter meter, int number) {
-        while (registry.get(meter.metricName())
+        Await.until(() -> registry.get(meter.metricName())
                         .tag("service", "offered")
                         .gauge()
                         .value()
-                != number) {
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+                == number);
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.pharos.haproxy.runtime.control.ControlSocket;
 import dev.pharos.haproxy.runtime.control.HaproxyWorker;
 import dev.pharos.haproxy.runtime.control.RuntimeCommand;
 import dev.pharos.haproxy.runtime.reload.Reloader;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -321,10 +322,8 @@ final class RunningHaproxyTest {
 
     private void awaitDeletion(String server) throws IOException {
         HaproxyWorker worker = HaproxyWorker.at(ControlSocket.ofWorker(haproxy.stats()));
-        while (worker.ask(List.of(RuntimeCommand.ask("show servers state app")))
+        Await.until(() -> !worker.ask(List.of(RuntimeCommand.ask("show servers state app")))
                 .get(0)
-                .contains(" " + server + " ")) {
-            Thread.onSpinWait();
-        }
+                .contains(" " + server + " "));
     }
 }

@@ -10,6 +10,7 @@ import dev.pharos.recipes.ServerMetrics;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,9 +120,7 @@ final class BarrierFaultTest {
         DistributedDoubleBarrier.of(dying, "step", 1).enterAsync().join();
         CompletableFuture<Void> next =
                 DistributedDoubleBarrier.of(session(client, TTL), "step", 1).enterAsync();
-        while (ServerMetrics.of(cluster).watchers() == 0) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> ServerMetrics.of(cluster).watchers() != 0);
         dying.close();
         next.join();
     }

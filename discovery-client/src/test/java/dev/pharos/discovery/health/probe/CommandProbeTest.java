@@ -3,6 +3,7 @@ package dev.pharos.discovery.health.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +57,7 @@ final class CommandProbeTest {
             }
         });
         thread.start();
-        while (!Files.exists(file)) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> Files.exists(file));
         thread.interrupt();
         assertThat(end.join()).isInstanceOf(InterruptedException.class);
         for (String pid : Files.readAllLines(file)) {

@@ -3,6 +3,7 @@ package dev.pharos.discovery.health.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.tls.TestCertificate;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureServerCredentials;
@@ -86,9 +87,7 @@ final class ConnectionProbesTest {
             assertThatThrownBy(probe::check).hasMessageContaining("UNAVAILABLE");
         }
         Server next = serve(port, InsecureServerCredentials.create());
-        while (!passes(probe)) {
-            Thread.onSpinWait();
-        }
+        Await.until(() -> passes(probe));
         probe.close();
         stop(next);
     }
