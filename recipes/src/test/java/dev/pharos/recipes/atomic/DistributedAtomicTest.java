@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestServer;
-import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,30 +18,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-final class DistributedAtomicTest {
-    private final TestServer server;
-    private final Client client;
-
+final class DistributedAtomicTest extends SharedServerTestBase {
     DistributedAtomicTest(TestServer server) {
-        this.server = server;
-        client = Client.connect(server.endpoint());
-    }
-
-    @AfterEach
-    void disconnect() {
-        client.close();
-    }
-
-    @BeforeEach
-    void deleteAll() {
-        client.kv().delete(Delete.range(KeyRange.all()));
+        super(server);
     }
 
     private String stored(String key) {

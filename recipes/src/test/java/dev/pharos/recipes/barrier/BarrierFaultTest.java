@@ -11,13 +11,13 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,42 +38,31 @@ final class BarrierFaultTest {
     private LocalCluster cluster;
     private Client client;
     private PrefixKeys waiters;
-    private final List<AutoCloseable> resources = new ArrayList<>();
+
+    @AutoClose
+    private final ResourceStack resources = new ResourceStack();
 
     @BeforeEach
     void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
+        cluster = resources.push(LocalCluster.start(folder));
         client = client(List.of(cluster.endpoint()));
         waiters = new PrefixKeys(client, "step/waiters/");
     }
 
-    @AfterEach
-    void stop() throws Exception {
-        for (int i = resources.size() - 1; i >= 0; i--) {
-            resources.get(i).close();
-        }
-        cluster.close();
-    }
-
-    private <T extends AutoCloseable> T closeLater(T resource) {
-        resources.add(resource);
-        return resource;
-    }
-
     private Client client(List<String> endpoints) {
-        return closeLater(
+        return resources.push(
                 Client.builder().endpoints(endpoints).callTimeout(CALL_TIMEOUT).build());
     }
 
     private Session session(Client own, Duration ttl) {
-        Session session = closeLater(Session.openRecovering(own, ttl));
+        Session session = resources.push(Session.openRecovering(own, ttl));
         session.leaseAsync().join();
         return session;
     }
 
     /** A participant whose connection can fail. */
     private final class FaultyParticipant {
-        private final FaultInjectingProxy proxy = closeLater(FaultInjectingProxy.forServer(cluster.endpoint()));
+        private final FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
         private final DistributedDoubleBarrier barrier;
 
         FaultyParticipant(Duration ttl) {
@@ -139,7 +128,7 @@ final class BarrierFaultTest {
 
     @Test
     void a_late_write_does_not_bring_back_a_participant_that_left() throws Exception {
-        DelayingProxy proxy = closeLater(DelayingProxy.to(cluster));
+        DelayingProxy proxy = resources.push(DelayingProxy.to(cluster));
         DistributedDoubleBarrier participant =
                 DistributedDoubleBarrier.of(session(client(proxy.endpoints()), TTL), "step", 1);
         proxy.delayRequests();
@@ -151,7 +140,7 @@ final class BarrierFaultTest {
 
     @Test
     void a_barrier_that_was_released_is_not_held_again_by_a_late_write() throws Exception {
-        DelayingProxy proxy = closeLater(DelayingProxy.to(cluster));
+        DelayingProxy proxy = resources.push(DelayingProxy.to(cluster));
         Client delayed = client(proxy.endpoints());
         delayed.kv().get("any");
         proxy.delayRequests();

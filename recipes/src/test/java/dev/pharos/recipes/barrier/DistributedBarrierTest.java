@@ -3,41 +3,25 @@ package dev.pharos.recipes.barrier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.kv.Delete;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
-import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-final class DistributedBarrierTest {
+final class DistributedBarrierTest extends SharedServerTestBase {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration SHORT = Duration.ofMillis(50);
 
-    private final Client client;
-
     DistributedBarrierTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-    }
-
-    @AfterEach
-    void disconnect() {
-        client.close();
-    }
-
-    @BeforeEach
-    void deleteAll() {
-        client.kv().delete(Delete.range(KeyRange.all()));
+        super(server);
     }
 
     @Test

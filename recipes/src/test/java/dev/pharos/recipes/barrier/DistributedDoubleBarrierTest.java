@@ -3,49 +3,31 @@ package dev.pharos.recipes.barrier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
-import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-final class DistributedDoubleBarrierTest {
+final class DistributedDoubleBarrierTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration SHORT = Duration.ofMillis(50);
 
-    private final Client client;
-
-    private Session session;
+    private final Session session = resources.push(Session.open(client, TTL));
 
     DistributedDoubleBarrierTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-    }
-
-    @BeforeEach
-    void begin() {
-        client.kv().delete(Delete.range(KeyRange.all()));
-        session = Session.open(client, TTL);
-    }
-
-    @AfterEach
-    void end() {
-        session.close();
-        client.close();
+        super(server);
     }
 
     private DistributedDoubleBarrier participant(int size) {

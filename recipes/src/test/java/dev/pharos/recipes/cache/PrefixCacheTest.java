@@ -7,7 +7,7 @@ import dev.pharos.client.internal.CallbackThreadPool;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
-import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.recipes.OwnServerTestBase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,32 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-final class PrefixCacheTest {
-    @TempDir
-    private Path folder;
-
-    private LocalCluster cluster;
-    private Client client;
-
-    @BeforeEach
-    void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder.resolve("data"));
-        client = Client.connect(cluster.endpoint());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
-
+final class PrefixCacheTest extends OwnServerTestBase {
     private static List<String> values(PrefixSnapshot snapshot) {
         return snapshot.keyValues().stream().map(pair -> pair.value().toUtf8()).toList();
     }

@@ -7,7 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,34 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-final class SharedConfigTest {
-    @TempDir
-    private Path folder;
-
-    private LocalCluster cluster;
-    private Client client;
-
+final class SharedConfigTest extends OwnServerTestBase {
     private record Shipping(int days, String city) {}
-
-    @BeforeEach
-    void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder.resolve("data"));
-        client = Client.connect(cluster.endpoint());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
 
     private ConfigOptions options() {
         return ConfigOptions.defaults().withCacheFolder(folder.resolve("cache"));

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.rpc.ElectionRpc;
 import dev.pharos.client.rpc.ResponseStream;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testkit.await.Await;
@@ -28,34 +28,26 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-final class ElectionTest {
+final class ElectionTest extends SharedServerTestBase {
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration SHORT_TTL = Duration.ofSeconds(6);
     private static final Duration LONG = Duration.ofMinutes(2);
 
-    private final Client client;
     private final Session session;
     private final String name = "election" + NAMES.incrementAndGet();
     private final Election election;
 
     ElectionTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-        session = Session.openRecovering(client, TTL);
+        super(server);
+        session = resources.push(Session.openRecovering(client, TTL));
         session.leaseAsync().join();
         election = Election.of(session, name);
-    }
-
-    @AfterEach
-    void stop() {
-        session.close();
-        client.close();
     }
 
     private Leadership campaign(String value) throws InterruptedException {

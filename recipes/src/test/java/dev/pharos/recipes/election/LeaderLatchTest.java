@@ -4,53 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
+import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.recipes.election.LeaderLatch.CloseMode;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
-import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @Tag("long")
-final class LeaderLatchTest {
+final class LeaderLatchTest extends OwnServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration SHORT_TTL = Duration.ofSeconds(4);
     private static final Duration LONG = Duration.ofSeconds(100);
     private static final Duration SHORT = Duration.ofMillis(50);
 
-    @TempDir
-    private Path folder;
-
-    private LocalCluster cluster;
-    private Client client;
-
     /** The events of all candidates, in order. */
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-
-    @BeforeEach
-    void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-        client = Client.connect(cluster.endpoint());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
 
     private LeaderLatchListener recordingListener(String name) {
         return new LeaderLatchListener() {

@@ -3,7 +3,7 @@ package dev.pharos.recipes.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
@@ -13,33 +13,23 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @EveryServer
-final class LeaderSelectorTest {
+final class LeaderSelectorTest extends SharedServerTestBase {
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final Duration TTL = Duration.ofSeconds(60);
 
-    private final Client client;
-    private final Session session;
-    private final Election election;
+    private final Session session = resources.push(Session.openRecovering(client, TTL));
+    private final Election election = Election.of(session, "selector" + NAMES.incrementAndGet());
 
     /** The events of all candidates, in order. */
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     LeaderSelectorTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-        session = Session.openRecovering(client, TTL);
-        election = Election.of(session, "selector" + NAMES.incrementAndGet());
-    }
-
-    @AfterEach
-    void stop() {
-        session.close();
-        client.close();
+        super(server);
     }
 
     private void awaitCandidates(int count) {

@@ -3,13 +3,12 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
-import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.recipes.PrefixKeys;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testkit.await.Await;
@@ -24,8 +23,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,32 +31,17 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 @Timeout(120)
 @EveryServer
 @Tag("long")
-final class DistributedLockTest {
+final class DistributedLockTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofSeconds(100);
     private static final Duration SHORT = Duration.ofMillis(10);
 
-    private final Client client;
-    private final PrefixKeys keys;
-    private Session session;
-    private DistributedLock lock;
+    private final PrefixKeys keys = new PrefixKeys(client, "lock/");
+    private final Session session = resources.push(Session.open(client, TTL));
+    private final DistributedLock lock = DistributedLock.of(session, "lock");
 
     DistributedLockTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-        keys = new PrefixKeys(client, "lock/");
-    }
-
-    @BeforeEach
-    void open() {
-        client.kv().delete(Delete.prefix("lock/"));
-        session = Session.open(client, TTL);
-        lock = DistributedLock.of(session, "lock");
-    }
-
-    @AfterEach
-    void close() {
-        session.close();
-        client.close();
+        super(server);
     }
 
     @Test

@@ -3,48 +3,31 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.PrefixKeys;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @EveryServer
-final class DistributedReadWriteLockTest {
+final class DistributedReadWriteLockTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
 
-    private final Client client;
-    private final PrefixKeys keys;
-    private Session session;
-    private DistributedReadWriteLock lock;
+    private final PrefixKeys keys = new PrefixKeys(client, "lock/");
+    private final Session session = resources.push(Session.open(client, TTL));
+    private final DistributedReadWriteLock lock = DistributedReadWriteLock.of(session, "lock");
 
     DistributedReadWriteLockTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-        keys = new PrefixKeys(client, "lock/");
-    }
-
-    @BeforeEach
-    void open() {
-        client.kv().delete(Delete.prefix("lock/"));
-        session = Session.open(client, TTL);
-        lock = DistributedReadWriteLock.of(session, "lock");
-    }
-
-    @AfterEach
-    void close() {
-        session.close();
-        client.close();
+        super(server);
     }
 
     /** Requests the lock when this many keys exist, and returns when the new keys exist, too; a writer has two. */

@@ -3,50 +3,31 @@ package dev.pharos.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
-import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.PrefixKeys;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @EveryServer
-final class DistributedSemaphoreTest {
+final class DistributedSemaphoreTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofSeconds(100);
 
-    private final Client client;
-    private final PrefixKeys claims;
-    private final PrefixKeys queue;
-    private Session session;
-    private DistributedSemaphore semaphore;
+    private final PrefixKeys claims = new PrefixKeys(client, "sem/claims/");
+    private final PrefixKeys queue = new PrefixKeys(client, "sem/queue/");
+    private final Session session = resources.push(Session.open(client, TTL));
+    private final DistributedSemaphore semaphore = DistributedSemaphore.of(session, "sem", 2);
 
     DistributedSemaphoreTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-        claims = new PrefixKeys(client, "sem/claims/");
-        queue = new PrefixKeys(client, "sem/queue/");
-    }
-
-    @BeforeEach
-    void open() {
-        client.kv().delete(Delete.prefix("sem/"));
-        session = Session.open(client, TTL);
-        semaphore = DistributedSemaphore.of(session, "sem", 2);
-    }
-
-    @AfterEach
-    void close() {
-        session.close();
-        client.close();
+        super(server);
     }
 
     private CompletableFuture<LockHandle> request(int permits, int before) throws InterruptedException {

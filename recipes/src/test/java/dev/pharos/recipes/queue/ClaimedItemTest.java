@@ -3,10 +3,10 @@ package dev.pharos.recipes.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -25,33 +24,25 @@ import org.junit.jupiter.api.Timeout;
 /** Acknowledging, releasing and failing items, dead letters, and the capacity of queues. */
 @EveryServer
 @Timeout(120)
-final class ClaimedItemTest {
+final class ClaimedItemTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final QueueOptions TWICE =
             QueueOptions.defaults().withMaxAttempts(2).withRetryDelay(Duration.ofMillis(1));
-
-    private final Client client;
 
     private String name;
     private Session session;
     private WorkQueue queue;
 
     ClaimedItemTest(TestServer server) {
-        client = Client.connect(server.endpoint());
+        super(server);
     }
 
     @BeforeEach
     void open(TestInfo test) {
         name = test.getDisplayName();
-        session = Session.open(client, TTL);
+        session = resources.push(Session.open(client, TTL));
         queue = WorkQueue.of(session, name, TWICE);
-    }
-
-    @AfterEach
-    void close() {
-        session.close();
-        client.close();
     }
 
     private ClaimedItem take() throws InterruptedException {

@@ -10,60 +10,39 @@ import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
+import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.recipes.session.Session;
-import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operations whose responses are lost are applied once. */
 @Timeout(120)
-final class QueueLostResponseTest {
+final class QueueLostResponseTest extends OwnServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir
-    private Path folder;
-
-    private LocalCluster cluster;
     private FaultInjectingProxy proxy;
-    private Client client;
     private Client faultyClient;
-    private Session session;
     private WorkQueue queue;
     private WorkQueue faultyQueue;
 
     @BeforeEach
-    void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-        proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-        client = Client.connect(cluster.endpoint());
-        faultyClient = Client.connect(proxy.endpoint());
-        session = Session.open(client, TTL);
-        queue = WorkQueue.of(session, "q");
+    void openQueues() {
+        proxy = resources.push(FaultInjectingProxy.forServer(cluster.endpoint()));
+        faultyClient = resources.push(Client.connect(proxy.endpoint()));
+        queue = WorkQueue.of(resources.push(Session.open(client, TTL)), "q");
         faultyQueue = WorkQueue.of(Session.open(faultyClient, TTL), "q");
-    }
-
-    @AfterEach
-    void stop() {
-        session.close();
-        faultyClient.close();
-        client.close();
-        proxy.close();
-        cluster.close();
     }
 
     private CompletableFuture<Void> awaitEvent(String prefix, Predicate<WatchEvent> condition) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testkit.await.Await;
@@ -21,7 +21,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -29,32 +28,23 @@ import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-final class WorkQueueTest {
+final class WorkQueueTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private final Client client;
 
     private String name;
     private Session session;
     private WorkQueue queue;
 
     WorkQueueTest(TestServer server) {
-        client = Client.connect(server.endpoint());
+        super(server);
     }
 
     @BeforeEach
     void open(TestInfo test) {
         name = "queues/" + test.getDisplayName();
-        session = Session.open(client, TTL);
-        queue = WorkQueue.of(session, name);
-    }
-
-    @AfterEach
-    void close() {
-        queue.close();
-        session.close();
-        client.close();
+        session = resources.push(Session.open(client, TTL));
+        queue = resources.push(WorkQueue.of(session, name));
     }
 
     private static String text(Optional<ClaimedItem> claim) {

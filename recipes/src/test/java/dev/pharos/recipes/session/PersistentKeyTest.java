@@ -8,7 +8,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.DelayingProxy;
-import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.disk.DirectoryTrees;
 import dev.pharos.testservers.FaultInjectingProxy;
@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,28 +29,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-final class PersistentKeyTest {
+final class PersistentKeyTest extends OwnServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    @TempDir
-    private Path folder;
-
-    private LocalCluster cluster;
-    private Client client;
     private Session session;
 
     @BeforeEach
-    void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-        client = Client.connect(cluster.endpoint());
-        session = Session.openRecovering(client, TTL);
-    }
-
-    @AfterEach
-    void stop() {
-        session.close();
-        client.close();
-        cluster.close();
+    void openSession() {
+        session = resources.push(Session.openRecovering(client, TTL));
     }
 
     private KeyValue stored() {
@@ -275,7 +260,7 @@ final class PersistentKeyTest {
                         .callbackExecutor(callbacks)
                         .build();
                 Session shared = Session.open(slow, Duration.ofMinutes(10))) {
-            Path data = folder.resolve("member");
+            Path data = folder.resolve("data/member");
             cluster.member(0).stop();
             DirectoryTrees.copy(data, aside.resolve("member"));
             cluster.member(0).start();

@@ -8,42 +8,20 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
-import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-final class SessionTest {
+final class SessionTest extends OwnServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(5);
-
-    @TempDir
-    private Path folder;
-
-    private LocalCluster cluster;
-    private Client client;
-
-    @BeforeEach
-    void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-        client = Client.connect(cluster.endpoint());
-    }
-
-    @AfterEach
-    void stop() {
-        client.close();
-        cluster.close();
-    }
 
     private static final class RecordingSessionListener implements SessionListener {
         private final BlockingQueue<KeepAliveLease> leases = new LinkedBlockingQueue<>();

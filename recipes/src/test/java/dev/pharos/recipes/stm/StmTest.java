@@ -5,15 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
-import dev.pharos.client.kv.Delete;
 import dev.pharos.client.model.CallOutcomeUnknownException;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,25 +29,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @EveryServer
 @Timeout(120)
-final class StmTest {
+final class StmTest extends SharedServerTestBase {
     private static final int ACCOUNTS = 5;
 
-    private final TestServer server;
-    private final Client client;
-
     StmTest(TestServer server) {
-        this.server = server;
-        client = Client.connect(server.endpoint());
-    }
-
-    @AfterEach
-    void disconnect() {
-        client.close();
+        super(server);
     }
 
     @BeforeEach
-    void resetStore() {
-        client.kv().delete(Delete.range(KeyRange.all()));
+    void fillStore() {
         client.kv().put("a", "1");
         client.kv().put("b", "1");
     }

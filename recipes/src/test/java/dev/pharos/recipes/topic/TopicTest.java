@@ -3,11 +3,11 @@ package dev.pharos.recipes.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -26,10 +25,8 @@ import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-final class TopicTest {
+final class TopicTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
-
-    private final Client client;
 
     private final RecordingTopicListener received = new RecordingTopicListener();
     private String name;
@@ -37,20 +34,14 @@ final class TopicTest {
     private Topic topic;
 
     TopicTest(TestServer server) {
-        client = Client.connect(server.endpoint());
+        super(server);
     }
 
     @BeforeEach
     void open(TestInfo test) {
         name = "topics/" + test.getDisplayName();
-        session = Session.open(client, TTL);
+        session = resources.push(Session.open(client, TTL));
         topic = Topic.of(client, name);
-    }
-
-    @AfterEach
-    void close() {
-        session.close();
-        client.close();
     }
 
     private List<String> publish(int from, int to) {

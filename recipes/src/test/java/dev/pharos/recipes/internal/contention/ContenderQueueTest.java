@@ -3,48 +3,31 @@ package dev.pharos.recipes.internal.contention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.PrefixKeys;
+import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @EveryServer
-final class ContenderQueueTest {
+final class ContenderQueueTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
 
-    private final Client client;
-    private final PrefixKeys keys;
-    private Session session;
-    private ContenderQueue queue;
+    private final PrefixKeys keys = new PrefixKeys(client, "line/");
+    private final Session session = resources.push(Session.open(client, TTL));
+    private final ContenderQueue queue = ContenderQueue.of(session, "line");
 
     ContenderQueueTest(TestServer server) {
-        client = Client.connect(server.endpoint());
-        keys = new PrefixKeys(client, "line/");
-    }
-
-    @BeforeEach
-    void open() {
-        client.kv().delete(Delete.prefix("line/"));
-        session = Session.open(client, TTL);
-        queue = ContenderQueue.of(session, "line");
-    }
-
-    @AfterEach
-    void close() {
-        session.close();
-        client.close();
+        super(server);
     }
 
     private CompletableFuture<HeadPosition> enterAfter(int others) throws InterruptedException {

@@ -18,6 +18,7 @@ class TestkitArchitectureTest {
             .allow("etcd", "port", "selection")
             .allow("disk", "selection")
             .allow("process")
+            .allow("resource")
             .allow("history")
             .allow("linearizability", "history")
             .allow("linearizability.models", "linearizability", "history");

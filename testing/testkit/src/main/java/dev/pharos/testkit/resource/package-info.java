@@ -1,0 +1,5 @@
+/** Cleaning up after tests. */
+@NullMarked
+package dev.pharos.testkit.resource;
+
+import org.jspecify.annotations.NullMarked;
