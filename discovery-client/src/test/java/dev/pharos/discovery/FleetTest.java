@@ -17,15 +17,14 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryKeys;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -33,28 +32,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What programs cost a cluster of three members. */
 @Timeout(120)
 @Tag("long")
 final class FleetTest {
-
     /** Longer than the test may take, so a drain that ends wasn't ended by its timeout. */
     private static final Duration FOR_EVER = Duration.ofMinutes(10);
 
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(3, "--unsafe-no-fsync");
 
-    private static LocalCluster cluster;
+    @AutoClose
+    private final ResourceStack resources = new ResourceStack();
 
-    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final LocalCluster cluster = PHAROS.cluster();
 
     private final String service = "orders-" + UUID.randomUUID();
 
@@ -65,34 +62,13 @@ final class FleetTest {
             .port("http", 8080)
             .drainTimeout(FOR_EVER);
 
-    private final Client client = own(Client.connect(cluster.member(0).endpoint()));
+    private final Client client =
+            resources.push(Client.connect(cluster.member(0).endpoint()));
 
-    private final DiscoveryClient discovery = own(DiscoveryClient.of(client));
-
-    @BeforeAll
-    static void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder, 3, "--unsafe-no-fsync");
-    }
-
-    @AfterAll
-    static void stop() {
-        cluster.close();
-    }
-
-    @AfterEach
-    void closeAll() throws Exception {
-        for (AutoCloseable each : opened) {
-            each.close();
-        }
-    }
-
-    private <T extends AutoCloseable> T own(T resource) {
-        opened.push(resource);
-        return resource;
-    }
+    private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(client));
 
     private DiscoveryClient follow(String endpoint) {
-        DiscoveryClient follower = own(DiscoveryClient.connect(endpoint));
+        DiscoveryClient follower = resources.push(DiscoveryClient.connect(endpoint));
         follower.service(service).ready().join();
         return follower;
     }
@@ -136,7 +112,7 @@ final class FleetTest {
     void a_drain_waits_for_the_slowest_follower_also_while_it_is_disconnected() {
         Registration registration = registered();
         FaultInjectingProxy proxy =
-                own(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
+                resources.push(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
         follow(proxy.endpoint());
         follow(cluster.member(1).endpoint());
         follow(cluster.member(2).endpoint());
@@ -157,7 +133,7 @@ final class FleetTest {
     @Test
     void a_follower_that_leaves_or_loses_its_lease_is_not_waited_for() {
         FaultInjectingProxy proxy =
-                own(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
+                resources.push(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
         DiscoveryClient silent = follow(proxy.endpoint());
         silent.register(request.withId("silent").ttl(Duration.ofSeconds(2)).drainTimeout(Duration.ZERO))
                 .registered()
@@ -174,7 +150,7 @@ final class FleetTest {
 
     @Test
     void a_proxy_may_follow_more_services_than_fit_into_a_request() {
-        ConsumerAckReporter proxy = own(new ConsumerAckReporter(client, new SharedSessions(client)));
+        ConsumerAckReporter proxy = resources.push(new ConsumerAckReporter(client, new SharedSessions(client)));
 
         IntStream.range(0, 1500).forEach(i -> proxy.add(ackPrefix + i + "/", ServiceSnapshot.EMPTY));
 
@@ -196,8 +172,8 @@ final class FleetTest {
         RegistryAccess access = new RegistryAccess(client);
         assertThat(access.isWatched(key, FOR_EVER).join()).isFalse();
 
-        Client reader = own(Client.connect(cluster.member(2).endpoint()));
-        own(reader.watch(WatchOptions.prefix("discovery/" + service + "/"), batch -> {}));
+        Client reader = resources.push(Client.connect(cluster.member(2).endpoint()));
+        resources.push(reader.watch(WatchOptions.prefix("discovery/" + service + "/"), batch -> {}));
 
         Await.until(() -> access.isWatched(key, FOR_EVER).join());
     }
@@ -205,14 +181,14 @@ final class FleetTest {
     @Test
     void a_program_has_one_lease_for_its_instances_and_its_acknowledgements() {
         AtomicInteger leases = new AtomicInteger();
-        Client counted = own(counted(leases, new ArrayList<>()));
-        DiscoveryClient program = own(DiscoveryClient.of(counted));
+        Client counted = resources.push(counted(leases, new ArrayList<>()));
+        DiscoveryClient program = resources.push(DiscoveryClient.of(counted));
         program.service(service);
         awaitFollowers(1);
 
         RegistrationRequest longer = request.ttl(Duration.ofSeconds(20));
         Registration first = program.register(longer.withId("first"));
-        Registration second = own(program.register(longer.withId("second")));
+        Registration second = resources.push(program.register(longer.withId("second")));
         first.registered().join();
         second.registered().join();
         Await.until("one lease is left", () -> leases.get() == 1);
@@ -226,7 +202,8 @@ final class FleetTest {
     @Test
     void an_idle_program_stays_current_without_a_call() {
         List<String> calls = new CopyOnWriteArrayList<>();
-        DiscoveryClient program = own(DiscoveryClient.of(own(counted(new AtomicInteger(), calls))));
+        DiscoveryClient program =
+                resources.push(DiscoveryClient.of(resources.push(counted(new AtomicInteger(), calls))));
         ServiceView view = program.service(service);
         view.ready().join();
 
@@ -252,7 +229,7 @@ final class FleetTest {
         awaitFollowers(1);
     }
 
-    private static Client counted(AtomicInteger leases, List<String> calls) {
+    private Client counted(AtomicInteger leases, List<String> calls) {
         return Client.builder()
                 .endpoints(List.of(cluster.member(1).endpoint()))
                 .metrics(new ClientMetrics() {

@@ -13,6 +13,7 @@ import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -29,12 +30,11 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Errors say why no instance can be called. */
@@ -46,23 +46,12 @@ final class AvailabilityDiagnosisTest {
     private static final String MAINTENANCE =
             "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80},\"status\":\"maintenance\"}";
 
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
 
-    private static LocalCluster cluster;
-
+    private final LocalCluster cluster = PHAROS.cluster();
     private final Client client = Client.connect(cluster.endpoint());
     private final DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
-
-    @BeforeAll
-    static void startCluster() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
 
     @AfterEach
     void stop() {

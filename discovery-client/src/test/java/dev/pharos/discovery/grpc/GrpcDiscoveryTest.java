@@ -15,7 +15,9 @@ import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.SiteKeys;
@@ -29,71 +31,46 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Tag("long")
 final class GrpcDiscoveryTest {
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
 
-    private static LocalCluster cluster;
+    @AutoClose
+    private final ResourceStack resources = new ResourceStack();
 
+    private final LocalCluster cluster = PHAROS.cluster();
     private final String service = "orders-" + UUID.randomUUID();
-    private final Client client = Client.connect(cluster.endpoint());
-    private final DiscoveryClient discovery = DiscoveryClient.of(
+    private final Client client = resources.push(Client.connect(cluster.endpoint()));
+    private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
             client,
             DiscoveryOptions.defaults()
                     .withLoadBalancer(LoadBalancerOptions.defaults()
                             .withSlowStart(Duration.ZERO)
-                            .withOutlierDetection(new OutlierDetectionOptions(3, Duration.ofMinutes(10), 0.5))));
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-
-    @BeforeAll
-    static void startCluster() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        while (!resources.isEmpty()) {
-            resources.pop().close();
-        }
-        discovery.close();
-        client.close();
-    }
+                            .withOutlierDetection(new OutlierDetectionOptions(3, Duration.ofMinutes(10), 0.5)))));
 
     private TestGrpcServer serve(String name) throws IOException {
         return serve(name, 0);
     }
 
     private TestGrpcServer serve(String name, int port) throws IOException {
-        TestGrpcServer server = new TestGrpcServer(name, port);
-        resources.push(server);
-        return server;
+        return resources.push(new TestGrpcServer(name, port));
     }
 
     private Registration register(TestGrpcServer server, InstanceAttributes attributes) {
@@ -102,8 +79,7 @@ final class GrpcDiscoveryTest {
         Registration registration =
                 discovery.register(request.withAttributes(attributes).drainTimeout(Duration.ofMinutes(1)));
         registration.registered().join();
-        resources.push(registration);
-        return registration;
+        return resources.push(registration);
     }
 
     private Registration register(TestGrpcServer server) {

@@ -13,6 +13,8 @@ import dev.pharos.discovery.model.InstanceFilters;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalClusterExtension;
+import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.wire.registry.InstanceAttributes;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,60 +25,35 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 final class DiscoveryHttpClientTest {
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
 
-    private static LocalCluster cluster;
+    @AutoClose
+    private final ResourceStack resources = new ResourceStack();
 
+    private final LocalCluster cluster = PHAROS.cluster();
     private final String service = "orders-" + UUID.randomUUID();
-    private final Client client = Client.connect(cluster.endpoint());
-    private final DiscoveryClient discovery = DiscoveryClient.of(
+    private final Client client = resources.push(Client.connect(cluster.endpoint()));
+    private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
             client,
             DiscoveryOptions.defaults()
                     .withLoadBalancer(LoadBalancerOptions.defaults()
                             .withSlowStart(Duration.ZERO)
-                            .withOutlierDetection(OutlierDetectionOptions.disabled())));
+                            .withOutlierDetection(OutlierDetectionOptions.disabled()))));
     private final DiscoveryHttpClient http = DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), discovery);
-    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
-
-    @BeforeAll
-    static void startCluster() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        while (!resources.isEmpty()) {
-            resources.pop().close();
-        }
-        discovery.close();
-        client.close();
-    }
 
     private TestHttpServer serve(String name) throws IOException {
-        TestHttpServer server = new TestHttpServer(name);
-        resources.push(server);
-        return server;
+        return resources.push(new TestHttpServer(name));
     }
 
     private Registration register(int port, InstanceAttributes attributes) {
@@ -87,8 +64,7 @@ final class DiscoveryHttpClientTest {
         Registration registration = discovery.register(registrationRequest.drainTimeout(Duration.ofMinutes(1)));
         registration.registered().join();
         discovery.service(service).syncAsync().join();
-        resources.push(registration);
-        return registration;
+        return resources.push(registration);
     }
 
     private Registration register(TestHttpServer server) {

@@ -14,44 +14,30 @@ import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.ConsumerAck;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(120)
 final class DiscoveryMetricsTest {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    @TempDir
-    private static Path folder;
+    @RegisterExtension
+    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
 
-    private static LocalCluster cluster;
-    private static Client client;
+    @AutoClose
+    private final Client client = Client.connect(PHAROS.cluster().endpoint());
 
-    @BeforeAll
-    static void start() throws InterruptedException {
-        cluster = LocalCluster.start(folder);
-        client = Client.connect(cluster.endpoint());
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        cluster.close();
-    }
-
-    private static void add(String service, int instances) {
+    private void add(String service, int instances) {
         for (int i = 0; i < instances; i++) {
             client.kv()
                     .put(
