@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import dev.pharos.discovery.model.ServiceSnapshot;
-import dev.pharos.haproxy.HaproxyProgram;
 import dev.pharos.haproxy.config.Bind;
 import dev.pharos.haproxy.config.ConfigSection;
 import dev.pharos.haproxy.config.HaproxyConfig;
@@ -17,6 +16,7 @@ import dev.pharos.haproxy.files.CommandResult;
 import dev.pharos.haproxy.files.ConfigValidator;
 import dev.pharos.haproxy.registry.Claim;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.haproxy.rig.RealHaproxy;
 import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.MalformedValueException;
@@ -182,7 +182,7 @@ final class HostileServiceTest {
         RenderResult after = renderer.render(add(OTHERS, name, service));
         String text = after.files().get(0).text();
         String context = label + "\n" + text.substring(text.indexOf("frontend stats"));
-        CommandResult check = after.judge(new ConfigValidator(HaproxyProgram.path() + " -c -f {file}"));
+        CommandResult check = after.judge(new ConfigValidator(RealHaproxy.program() + " -c -f {file}"));
         assertThat(check.isAccepted()).as("%s\n%s", check.words(), context).isTrue();
 
         Map<String, List<String>> sections = sections(after);

@@ -5,10 +5,10 @@ import static dev.pharos.haproxy.TestSnapshots.members;
 import static dev.pharos.haproxy.TestSnapshots.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.haproxy.HaproxyProgram;
 import dev.pharos.haproxy.TestSnapshots;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
+import dev.pharos.haproxy.rig.RealHaproxy;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
 import java.io.IOException;
@@ -106,7 +106,7 @@ final class ShippedTemplatesTest {
         assertThat(Files.readString(folder.resolve("routes.map")))
                 .isEqualTo(
                         "calls/ calls\ncalls. calls\nplain/ plain\nplain. plain\nwww.example/ web\nexample/shop web\n");
-        HaproxyProgram.check(folder.resolve("haproxy.cfg"));
+        RealHaproxy.check(folder.resolve("haproxy.cfg"));
     }
 
     @Test
@@ -122,7 +122,7 @@ final class ShippedTemplatesTest {
         assertThat(write(snapshot))
                 .contains("    option allbackups\n", " near 127.0.0.1:80 weight 100 " + watched + "\n")
                 .contains(" far 127.0.0.1:81 weight 100 " + watched + " backup\n");
-        HaproxyProgram.check(folder.resolve("haproxy.cfg"));
+        RealHaproxy.check(folder.resolve("haproxy.cfg"));
     }
 
     @Test
@@ -131,14 +131,14 @@ final class ShippedTemplatesTest {
         folder = Files.createDirectory(folder.resolve("it's (my) home"));
         assertThat(write(RegistrySnapshot.EMPTY.with("plain", members(instance("plain", "a", 80)))))
                 .contains("it's (my) home");
-        HaproxyProgram.check(folder.resolve("haproxy.cfg"));
+        RealHaproxy.check(folder.resolve("haproxy.cfg"));
     }
 
     @Test
     @Tag("long")
     void an_empty_registry_gives_a_configuration_without_services() throws Exception {
         assertThat(write(RegistrySnapshot.EMPTY)).contains("frontend http");
-        HaproxyProgram.check(folder.resolve("haproxy.cfg"));
+        RealHaproxy.check(folder.resolve("haproxy.cfg"));
     }
 
     @Test

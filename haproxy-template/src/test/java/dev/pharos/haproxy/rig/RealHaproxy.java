@@ -1,10 +1,13 @@
 package dev.pharos.haproxy.rig;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pharos.haproxy.runtime.control.ControlSocket;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +31,16 @@ public final class RealHaproxy implements AutoCloseable {
     /** Returns the installed HAProxy, or the one that {@code -Dpharos.haproxy} names, as a prerequisite of the test. */
     public static Path program() {
         return Prerequisites.program(System.getProperty("pharos.haproxy", "haproxy"));
+    }
+
+    /** Validates a configuration. Fails with HAProxy's output if there is an error or a warning. */
+    public static void check(Path config) throws IOException, InterruptedException {
+        Process check = new ProcessBuilder(program().toString(), "-c", "-f", config.toString())
+                .redirectErrorStream(true)
+                .start();
+        String words = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(check.waitFor()).as(words).isZero();
+        assertThat(words).doesNotContain("WARNING");
     }
 
     /**
