@@ -89,7 +89,7 @@ class DataDirCommandsTest {
         EtcdProcess.requireInstalled();
         TestMember member = TestMember.named("m");
         Map<Long, List<KeyValue>> before;
-        try (RunningEtcd running = RunningEtcd.start(member, data(), "--initial-cluster=" + member.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(member, data());
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
             fillAndCompact(client);
@@ -103,7 +103,7 @@ class DataDirCommandsTest {
         assertThat(EtcdutlRun.of("defrag", "--data-dir", data().toString()).status())
                 .isZero();
         assertThat(Files.size(database)).isLessThan(size / 2);
-        try (RunningEtcd running = RunningEtcd.start(member, data(), "--initial-cluster=" + member.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(member, data());
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
             assertThat(client.historySince(client.revision())).isEqualTo(before);
@@ -145,7 +145,7 @@ class DataDirCommandsTest {
         EtcdProcess.requireInstalled();
         Prerequisites.appliesOnlyIf(EtcdProcess.isAtLeast36(), "etcd before 3.6 counts other records.");
         TestMember member = TestMember.named("m");
-        try (RunningEtcd running = RunningEtcd.start(member, data(), "--initial-cluster=" + member.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(member, data());
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
             assertHashes(client, directory.resolve("backup.db"));

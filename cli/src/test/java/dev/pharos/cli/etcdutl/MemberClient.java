@@ -1,8 +1,6 @@
 package dev.pharos.cli.etcdutl;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
-import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -152,10 +150,6 @@ final class MemberClient implements AutoCloseable {
     HashKVResponse hash(long revision) {
         return maintenance()
                 .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
-    }
-
-    AlarmResponse alarms() {
-        return maintenance().alarm(AlarmRequest.getDefaultInstance());
     }
 
     List<Member> members() {

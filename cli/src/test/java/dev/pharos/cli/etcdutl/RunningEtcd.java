@@ -28,7 +28,7 @@ final class RunningEtcd implements AutoCloseable {
                 .dataDir(data)
                 .clientUrl(member.clientUrl())
                 .peerUrl(member.peerUrl())
-                .flags("--name=" + member.name())
+                .flags("--name=" + member.name(), "--initial-cluster=" + member.initialCluster())
                 .flags(flags)
                 .launch();
         RunningEtcd etcd = new RunningEtcd(process);

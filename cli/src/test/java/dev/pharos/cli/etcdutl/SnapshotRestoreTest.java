@@ -49,8 +49,7 @@ class SnapshotRestoreTest {
     private Saved saveFromEtcd() throws IOException, InterruptedException {
         EtcdProcess.requireInstalled();
         TestMember old = TestMember.named("old");
-        try (RunningEtcd running =
-                        RunningEtcd.start(old, directory.resolve("old"), "--initial-cluster=" + old.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(old, directory.resolve("old"));
                 MemberClient client = old.endpoint()) {
             assertThat(running).isNotNull();
             return save(client);
@@ -80,7 +79,7 @@ class SnapshotRestoreTest {
     }
 
     private void assertServedByEtcd(Saved saved, Path data) throws IOException, InterruptedException {
-        try (RunningEtcd running = RunningEtcd.start(member, data, "--initial-cluster=" + member.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(member, data);
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
             assertServed(saved, client);
@@ -129,11 +128,7 @@ class SnapshotRestoreTest {
         Saved saved = saveFromEtcd();
         Path data = directory.resolve("data");
         restore(saved, data, "--wal-dir=" + directory.resolve("log"));
-        try (RunningEtcd running = RunningEtcd.start(
-                        member,
-                        data,
-                        "--wal-dir=" + directory.resolve("log"),
-                        "--initial-cluster=" + member.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(member, data, "--wal-dir=" + directory.resolve("log"));
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
             assertServed(saved, client);
@@ -207,8 +202,7 @@ class SnapshotRestoreTest {
         Path first = directory.resolve("first.db");
         Path second = directory.resolve("second.db");
         TestMember old = TestMember.named("old");
-        try (RunningEtcd running =
-                        RunningEtcd.start(old, directory.resolve("old"), "--initial-cluster=" + old.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(old, directory.resolve("old"));
                 MemberClient client = old.endpoint()) {
             assertThat(running).isNotNull();
             String at = "--endpoints=" + old.address();
@@ -230,8 +224,7 @@ class SnapshotRestoreTest {
         assertThat(last.restore(second, directory.resolve("last"), last.initialCluster())
                         .status())
                 .isZero();
-        try (RunningEtcd running =
-                RunningEtcd.start(last, directory.resolve("last"), "--initial-cluster=" + last.initialCluster())) {
+        try (RunningEtcd running = RunningEtcd.start(last, directory.resolve("last"))) {
             assertThat(running).isNotNull();
             String at = "--endpoints=" + last.address();
             assertThat(RunningEtcd.ctl(at, "user", "get", "root")).contains("reader");
@@ -281,7 +274,7 @@ class SnapshotRestoreTest {
             assertRaised(saved, client);
         }
         EtcdProcess.requireInstalled();
-        try (RunningEtcd running = RunningEtcd.start(member, twin, "--initial-cluster=" + member.initialCluster());
+        try (RunningEtcd running = RunningEtcd.start(member, twin);
                 MemberClient client = member.endpoint()) {
             assertThat(running).isNotNull();
             assertRaised(saved, client);

@@ -10,6 +10,7 @@ import dev.pharos.client.TlsOptions.Verification;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testkit.tls.TestCertificate;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -149,14 +150,16 @@ final class GoldenTest {
                 Optional.of(client.key()),
                 Verification.CHECKED,
                 Optional.empty());
-        try (RealEtcd etcd = RealEtcd.startSecure(
-                folder,
-                tls,
-                "--cert-file=" + server.file(),
-                "--key-file=" + server.key(),
-                "--client-cert-auth",
-                "--trusted-ca-file=" + client.file())) {
-            Map<String, String> names = names(etcd);
+        String endpoint = "127.0.0.1:" + FreePort.next();
+        EtcdProcess etcd = EtcdProcess.builder(folder)
+                .clientUrl("https://" + endpoint)
+                .flags("--cert-file=" + server.file(), "--key-file=" + server.key())
+                .flags("--client-cert-auth", "--trusted-ca-file=" + client.file())
+                .launch();
+        try (etcd;
+                Client trusted =
+                        Client.builder().endpoints(List.of(endpoint)).tls(tls).build()) {
+            Map<String, String> names = names(trusted, endpoint);
             names.put("FOLDER", folder.toString());
             compare("tls", names, Map.of());
         }
@@ -178,12 +181,6 @@ final class GoldenTest {
             Map<String, String> names = names(client, cluster.endpoint());
             names.put("PEER", cluster.peerUrl());
             return names;
-        }
-    }
-
-    private static Map<String, String> names(RealEtcd etcd) {
-        try (Client client = etcd.client()) {
-            return names(client, etcd.endpoint());
         }
     }
 

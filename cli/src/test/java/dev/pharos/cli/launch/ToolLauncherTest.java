@@ -2,15 +2,12 @@ package dev.pharos.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,8 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the launch scripts of the three tools with an empty environment, a temporary installation and a fake Java. */
 @Timeout(120)
 final class ToolLauncherTest {
-    private static final long TIMEOUT_SECONDS = 60;
-
     @TempDir
     private Path directory;
 
@@ -32,36 +27,18 @@ final class ToolLauncherTest {
         Prerequisites.program("/bin/sh");
     }
 
-    private static Path program(Path file, String text) throws IOException {
-        Files.createDirectories(file.getParent());
-        Files.writeString(file, text);
-        assertThat(file.toFile().setExecutable(true)).isTrue();
-        return file;
-    }
-
     /** A fake JDK whose {@code java} prints its arguments, one per line. */
     private Path java(String version) throws IOException {
         Path home = directory.resolve("jdk");
-        program(home.resolve("bin/java"), "#!/bin/sh\nprintf '<%s>\\n' \"$@\"\n");
-        program(home.resolve("bin/javac"), "#!/bin/sh\n");
+        Launcher.program(home.resolve("bin/java"), "printf '<%s>\\n' \"$@\"\n");
+        Launcher.program(home.resolve("bin/javac"), "");
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
         return home;
     }
 
-    private ProgramResult run(Map<String, String> environment, Path script, String... arguments)
+    private Ended run(Map<String, String> environment, Path script, String... arguments)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(script.toString()));
-        command.addAll(List.of(arguments));
-        Path out = directory.resolve("out");
-        Path err = directory.resolve("err");
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
-        builder.environment().clear();
-        builder.environment().put("PATH", "/usr/bin:/bin");
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        return new ProgramResult(process.exitValue(), Files.readString(out), Files.readString(err));
+        return Launcher.run(script, directory, environment, arguments);
     }
 
     private Path unpacked(String tool) throws IOException {
@@ -79,8 +56,8 @@ final class ToolLauncherTest {
     })
     void arguments_arrive_as_they_are(String tool, String main) throws IOException, InterruptedException {
         Map<String, String> environment = Map.of("JAVA_HOME", java("17.0.9").toString());
-        ProgramResult result = run(environment, unpacked(tool), "put", "a b", "$x'\"", "");
-        assertThat(result.status()).isZero();
+        Ended result = run(environment, unpacked(tool), "put", "a b", "$x'\"", "");
+        assertThat(result.exitCode()).isZero();
         assertThat(result.out()).endsWith("<" + main + ">\n<put>\n<a b>\n<$x'\">\n<>\n");
         assertThat(result.err()).isEmpty();
     }
@@ -106,8 +83,8 @@ final class ToolLauncherTest {
     @ValueSource(strings = {"etcdctl", "etcdutl"})
     void an_unsupported_java_version_is_reported(String tool) throws IOException, InterruptedException {
         Path home = java("11.0.2");
-        ProgramResult result = run(Map.of("JAVA_HOME", home.toString()), unpacked(tool));
-        assertThat(result.status()).isEqualTo(1);
+        Ended result = run(Map.of("JAVA_HOME", home.toString()), unpacked(tool));
+        assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.err()).startsWith(tool + ": JAVA_HOME=" + home + " is Java 11.0.2, and Java 17 or later");
     }
 
@@ -115,8 +92,7 @@ final class ToolLauncherTest {
     @ValueSource(strings = {"etcdctl", "etcdutl"})
     void only_the_first_start_builds_the_program(String tool) throws IOException, InterruptedException {
         Path script = Launcher.install(directory.resolve("tree"), tool);
-        program(directory.resolve("tools/mvn"), """
-                #!/bin/sh
+        Launcher.program(directory.resolve("tools/mvn"), """
                 echo "[INFO] Building Pharos etcdctl 1   [1/1]"
                 echo once >>builds
                 mkdir -p cli/target/quick/cli/lib
@@ -124,10 +100,10 @@ final class ToolLauncherTest {
                 """);
         Map<String, String> environment =
                 Map.of("JAVA_HOME", java("17").toString(), "PATH", directory.resolve("tools") + ":/usr/bin:/bin");
-        ProgramResult first = run(environment, script, "version");
+        Ended first = run(environment, script, "version");
         assertThat(first.out()).endsWith("<version>\n").doesNotContain("Building");
         assertThat(first.err()).contains(tool + ":   1 of 1: Pharos etcdctl\n");
-        ProgramResult second = run(environment, script, "version");
+        Ended second = run(environment, script, "version");
         assertThat(second.out()).endsWith("<version>\n");
         assertThat(second.err()).isEmpty();
         assertThat(Files.readAllLines(directory.resolve("tree/builds"))).containsExactly("once");
@@ -137,11 +113,11 @@ final class ToolLauncherTest {
     @ValueSource(strings = {"etcdctl", "etcdutl"})
     void a_failed_build_is_reported_with_its_output(String tool) throws IOException, InterruptedException {
         Path script = Launcher.install(directory.resolve("tree"), tool);
-        program(directory.resolve("tools/mvn"), "#!/bin/sh\necho 'no such plugin'\nexit 1\n");
+        Launcher.program(directory.resolve("tools/mvn"), "echo 'no such plugin'\nexit 1\n");
         Map<String, String> environment =
                 Map.of("JAVA_HOME", java("17").toString(), "PATH", directory.resolve("tools") + ":/usr/bin:/bin");
-        ProgramResult result = run(environment, script, "version");
-        assertThat(result.status()).isEqualTo(1);
+        Ended result = run(environment, script, "version");
+        assertThat(result.exitCode()).isEqualTo(1);
         assertThat(result.out()).isEmpty();
         assertThat(result.err()).contains("no such plugin\n", "\n" + tool + ": the build failed; its output is in ");
     }
@@ -149,7 +125,7 @@ final class ToolLauncherTest {
     @Test
     void etcdctlv2_starts_etcdctl_with_the_variable_for_v2() throws IOException, InterruptedException {
         Path script = unpacked("etcdctlv2");
-        program(script.resolveSibling("etcdctl"), "#!/bin/sh\nprintf '<%s>' \"$ETCDCTL_API\" \"$@\"\n");
+        Launcher.program(script.resolveSibling("etcdctl"), "printf '<%s>' \"$ETCDCTL_API\" \"$@\"\n");
         Path link = Files.createSymbolicLink(directory.resolve("ctl"), script);
         assertThat(run(Map.of("ETCDCTL_API", "3"), link, "set", "a b", "").out())
                 .isEqualTo("<2><set><a b><>");
