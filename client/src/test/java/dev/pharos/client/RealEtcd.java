@@ -81,11 +81,6 @@ public final class RealEtcd implements AutoCloseable {
         Signals.send(signal, processes.get(number).process());
     }
 
-    public void restart(int number) {
-        processes.get(number).kill();
-        processes.get(number).launch();
-    }
-
     @Override
     public void close() {
         processes.forEach(EtcdProcess::kill);

@@ -39,19 +39,6 @@ final class ClusterChannelTest {
     }
 
     @Test
-    void a_put_value_can_be_read() throws InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder);
-                Client client = Client.connect(cluster.clientUrl())) {
-            client.rpc().kv().put(Requests.put("a", "1"), Requests.TIMEOUT).join();
-            RangeResponse found = client.rpc()
-                    .kv()
-                    .range(Requests.range("a"), Requests.TIMEOUT)
-                    .join();
-            assertThat(found.getKvs(0).getValue()).isEqualTo(Requests.bytes("1"));
-        }
-    }
-
-    @Test
     void an_error_of_the_server_has_its_code_and_a_known_outcome() throws InterruptedException {
         try (LocalCluster cluster = LocalCluster.start(folder);
                 Client client = Client.connect(cluster.endpoint())) {
@@ -99,6 +86,7 @@ final class ClusterChannelTest {
                         .range(Requests.range("a"), Requests.TIMEOUT)
                         .join();
                 assertThat(found.getCount()).isEqualTo(1);
+                assertThat(found.getKvs(0).getValue()).isEqualTo(Requests.bytes("1"));
             }
         }
     }

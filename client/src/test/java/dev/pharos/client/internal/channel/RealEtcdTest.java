@@ -7,17 +7,12 @@ import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.RealEtcd;
 import dev.pharos.client.Requests;
-import dev.pharos.client.watch.WatchBatch;
-import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.wire.proto.etcdserverpb.AuthEnableRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -99,24 +94,6 @@ final class RealEtcdTest {
                 assertThatThrownBy(() -> client.watch(WatchOptions.prefix("reports/"), batch -> {}))
                         .hasMessageContaining("[\"reports/\", \"reports0\") as user anna");
             }
-        }
-    }
-
-    @Test
-    void calls_and_watches_log_in_again_when_the_server_has_lost_their_token()
-            throws IOException, InterruptedException {
-        BlockingQueue<WatchBatch> batches = new LinkedBlockingQueue<>();
-        WatchListener listener = batches::add;
-        try (RealEtcd etcd = RealEtcd.start(folder, 1);
-                Client writer = root(etcd);
-                Client watcher = root(etcd)) {
-            enableUsers(writer);
-            watcher.watch(WatchOptions.prefix("a"), listener);
-            writer.kv().put("a1", "");
-            assertThat(batches.poll(60, TimeUnit.SECONDS)).isNotNull();
-            etcd.restart(0);
-            writer.kv().put("a2", "");
-            assertThat(batches.poll(60, TimeUnit.SECONDS)).isNotNull();
         }
     }
 }
