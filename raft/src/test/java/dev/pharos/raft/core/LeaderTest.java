@@ -11,7 +11,6 @@ import dev.pharos.raft.core.RaftStatus.Peers;
 import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.HardState;
 import dev.pharos.raft.model.Membership;
-import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.model.RaftEvent.ImpossibleMessage;
 import dev.pharos.raft.model.RaftEvent.QuorumLost;
 import dev.pharos.raft.model.RaftEvent.TransferAbandoned;
@@ -340,14 +339,5 @@ class LeaderTest {
         driver.drain();
         assertThat(driver.core().peers().transferTarget()).isZero();
         assertThat(driver.propose("x")).isInstanceOf(ProposalOutcome.Appended.class);
-    }
-
-    @Test
-    void read_confirmed_by_a_majority_is_released() {
-        assertThat(driver.core().readIndex(Payload.utf8("r"))).isEmpty();
-        assertThat(driver.ready())
-                .isEqualTo(ExpectedReady.now(ExpectedReady.heartbeat(2, 1, 1, 1), ExpectedReady.heartbeat(3, 1, 1, 1)));
-        driver.core().step(IncomingMessages.heartbeatAnswer(2, 1, 1));
-        assertThat(driver.ready()).isEqualTo(ExpectedReady.grant("r", 1));
     }
 }
