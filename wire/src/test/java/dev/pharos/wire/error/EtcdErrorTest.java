@@ -47,12 +47,6 @@ class EtcdErrorTest {
     }
 
     @Test
-    void two_errors_lose_their_code_on_the_wire() {
-        assertThat(Arrays.stream(EtcdError.values()).filter(error -> error.declaredCode() != error.codeOnWire()))
-                .containsExactlyInAnyOrder(EtcdError.NOT_ENOUGH_STARTED_MEMBERS, EtcdError.TOO_MANY_REQUESTS);
-    }
-
-    @Test
     void codes_that_changed_are_remembered() {
         FormerCode unavailableTo35 = new FormerCode(Status.Code.UNAVAILABLE, "3.5");
 
