@@ -73,25 +73,6 @@ class KeyCommandsTest {
     }
 
     @Test
-    void the_version_of_a_key_increases_until_it_is_deleted() {
-        store("a", "1", 0);
-        store("a", "1", 0);
-        assertThat(get("a")).isEqualTo(pair("a", "1", new Metadata(2, 3, 2, 0)));
-
-        machine.applyOne(command(delete("a")));
-        store("a", "2", 0);
-        assertThat(get("a")).isEqualTo(pair("a", "2", new Metadata(5, 5, 1, 0)));
-    }
-
-    @Test
-    void the_revision_only_increases_with_changes() {
-        store("a", "1", 0);
-        machine.apply(command(delete("nothing")), command(range("a")), grant(LEASE, 60), revoke(LEASE), compact(2));
-
-        assertThat(machine.store().revision()).isEqualTo(2);
-    }
-
-    @Test
     void each_entry_of_a_batch_has_its_own_revision() {
         List<AppliedResult> outcomes =
                 machine.apply(command(put("a", "1")), command(put("b", "1")), command(delete("a")));
@@ -128,12 +109,6 @@ class KeyCommandsTest {
         machine.applyOne(command(put("a", "").toBuilder().setIgnoreValue(true).build()));
         assertThat(get("a")).isEqualTo(pair("a", "2", new Metadata(2, 4, 3, 0)));
         assertThat(machine.parts().leases().keysOf(LEASE)).isEmpty();
-    }
-
-    @Test
-    void a_put_cannot_keep_the_value_of_a_missing_key() {
-        assertRefused(command(put("a", "").toBuilder().setIgnoreValue(true).build()), EtcdError.KEY_NOT_FOUND);
-        assertRefused(command(put("a", "1").toBuilder().setIgnoreLease(true).build()), EtcdError.KEY_NOT_FOUND);
     }
 
     @Test

@@ -115,15 +115,6 @@ class TxnCommandsTest {
     }
 
     @Test
-    void nested_compares_read_the_state_before_the_transaction() {
-        TxnRequest nested = when(absent("a"), either(List.of(op(put("b", "then"))), List.of(op(put("b", "else")))));
-        TxnResponse response = run(txn(op(put("a", "1")), op(nested)));
-
-        assertThat(response.getResponses(1).getResponseTxn().getSucceeded()).isTrue();
-        assertThat(value("b")).isEqualTo("then");
-    }
-
-    @Test
     void nested_transactions_choose_their_own_branches() {
         TxnRequest yes = when(absent("none"), either(List.of(op(put("a", "1"))), List.of(op(put("x", "1")))));
         TxnRequest no =

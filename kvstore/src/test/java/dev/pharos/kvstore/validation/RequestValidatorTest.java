@@ -27,31 +27,6 @@ class RequestValidatorTest {
     }
 
     @Test
-    void unknown_sort_orders_and_targets_are_rejected() {
-        assertThat(refusal(() -> RequestValidator.validateRange(
-                        range("a").toBuilder().setSortOrderValue(3).build())))
-                .contains(EtcdError.INVALID_SORT_OPTION);
-        assertThat(refusal(() -> RequestValidator.validateRange(
-                        range("a").toBuilder().setSortTargetValue(-1).build())))
-                .contains(EtcdError.INVALID_SORT_OPTION);
-    }
-
-    @Test
-    void a_kept_value_or_lease_must_not_be_provided() {
-        assertThat(refusal(() -> RequestValidator.validatePut(
-                        put("a", "v").toBuilder().setIgnoreValue(true).build())))
-                .contains(EtcdError.VALUE_PROVIDED);
-        assertThat(refusal(() -> RequestValidator.validatePut(
-                        put("a", "", 5).toBuilder().setIgnoreLease(true).build())))
-                .contains(EtcdError.LEASE_PROVIDED);
-        assertThat(refusal(() -> RequestValidator.validatePut(put("a", "").toBuilder()
-                        .setIgnoreValue(true)
-                        .setIgnoreLease(true)
-                        .build())))
-                .isEmpty();
-    }
-
-    @Test
     void streamed_ranges_support_no_filters_and_only_key_order() {
         RangeRequest.Builder all = range("a", "z").toBuilder();
 

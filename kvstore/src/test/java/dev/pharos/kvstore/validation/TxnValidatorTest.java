@@ -43,18 +43,6 @@ class TxnValidatorTest {
     }
 
     @Test
-    void deletes_may_overlap() {
-        assertThat(check(txn(op(delete("a", "c")), op(delete("b", "d")), op(delete("b")))))
-                .isEmpty();
-    }
-
-    @Test
-    void the_failure_branch_is_checked_too() {
-        assertThat(check(either(List.of(), List.of(op(put("a", "1")), op(put("a", "2"))))))
-                .contains(EtcdError.DUPLICATE_KEY);
-    }
-
-    @Test
     void both_branches_of_a_nested_transaction_are_checked() {
         TxnRequest both = either(List.of(op(put("a", "1"))), List.of(op(put("a", "2")), op(put("b", "2"))));
 

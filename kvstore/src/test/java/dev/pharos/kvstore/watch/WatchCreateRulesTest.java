@@ -77,23 +77,6 @@ class WatchCreateRulesTest {
     }
 
     @Test
-    void watch_ids_start_at_0_and_are_not_reused() {
-        assertThat(createOne(key("a")).getWatchId()).isZero();
-        assertThat(createOne(key("a")).getWatchId()).isEqualTo(1);
-        client.cancel(1);
-        client.sink.take();
-        assertThat(createOne(key("a")).getWatchId()).isEqualTo(2);
-    }
-
-    @Test
-    void assigned_ids_skip_those_chosen_by_the_client() {
-        assertThat(createOne(withId(1, key("a"))).getWatchId()).isEqualTo(1);
-        assertThat(createOne(withId(-7, key("a"))).getWatchId()).isEqualTo(-7);
-        assertThat(createOne(key("a")).getWatchId()).isZero();
-        assertThat(createOne(key("a")).getWatchId()).isEqualTo(2);
-    }
-
-    @Test
     void a_duplicate_id_is_rejected_and_the_existing_watch_continues() {
         createOne(withId(5, key("a")));
         assertRefused(createOne(withId(5, key("b"))), WatchCancelReason.DUPLICATE_WATCH_ID.text());

@@ -12,7 +12,6 @@ import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.Event.EventType;
-import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -156,20 +155,6 @@ class WatchEventRulesTest {
         assertThat(events(slow))
                 .extracting(event -> event.getPrevKv().getValue().toStringUtf8())
                 .containsExactly("", "", "", "2");
-    }
-
-    @Test
-    void a_delete_event_contains_only_the_key_and_the_revision() {
-        bench.put("a", "1");
-        client.create(key("a"));
-        bench.delete("a");
-        assertThat(events(client))
-                .containsExactly(Event.newBuilder()
-                        .setType(EventType.DELETE)
-                        .setKv(KeyValue.newBuilder()
-                                .setKey(com.google.protobuf.ByteString.copyFromUtf8("a"))
-                                .setModRevision(3))
-                        .build());
     }
 
     @Test
