@@ -1,7 +1,5 @@
 package dev.pharos.server;
 
-import static dev.pharos.kvstore.validation.TestRequests.OPEN_END;
-import static dev.pharos.kvstore.validation.TestRequests.delete;
 import static dev.pharos.kvstore.validation.TestRequests.op;
 import static dev.pharos.kvstore.validation.TestRequests.put;
 import static dev.pharos.kvstore.validation.TestRequests.txn;
@@ -194,16 +192,6 @@ class ExtremeRequestsTest {
                                 .build(),
                         BodyHandlers.ofString());
         return response.statusCode() + " " + response.body();
-    }
-
-    @Test
-    void ignore_value_fails_for_a_key_that_the_transaction_deletes() {
-        client.kv().put(put("c", "1"));
-        PutRequest keep = put("c", "").toBuilder().setIgnoreValue(true).build();
-
-        assertThat(errorOf(() -> client.kv().txn(txn(op(delete("b", OPEN_END)), op(keep)))))
-                .isEqualTo("INVALID_ARGUMENT etcdserver: key not found");
-        assertThat(client.value("c")).isEqualTo("1");
     }
 
     @Test

@@ -270,7 +270,7 @@ final class MaintenanceContractTest {
     void rule_10_10_the_status_describes_the_member() {
         member.put("a", "1");
         StatusResponse status = status();
-        assertThat(status.getVersion()).startsWith("3.6");
+        assertThat(status.getVersion()).matches("3\\.6\\.\\d+");
         assertThat(status.getStorageVersion()).isNotEmpty();
         assertThat(status.getLeader()).isEqualTo(status.getHeader().getMemberId());
         assertThat(status.getRaftIndex()).isPositive();

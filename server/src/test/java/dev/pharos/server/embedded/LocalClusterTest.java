@@ -17,8 +17,6 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
-import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
-import dev.pharos.wire.proto.etcdserverpb.StatusResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -144,25 +142,6 @@ class LocalClusterTest {
                 assertThat(cluster.server().clientPort())
                         .isEqualTo(other.socket().getLocalPort());
             }
-        }
-    }
-
-    @Test
-    void the_status_describes_the_member() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(home);
-                LocalClusterClient client = new LocalClusterClient(cluster)) {
-            client.kv().put(put("a", "1"));
-            StatusResponse status = client.maintenance().status(StatusRequest.getDefaultInstance());
-
-            assertThat(status.getLeader()).isEqualTo(cluster.server().memberId());
-            assertThat(status.getHeader().getMemberId())
-                    .isEqualTo(cluster.server().memberId());
-            assertThat(status.getVersion()).matches("3\\.6\\.\\d+");
-            assertThat(status.getErrorsList()).isEmpty();
-            assertThat(status.getIsLearner()).isFalse();
-            assertThat(status.getRaftTerm()).isPositive();
-            assertThat(status.getRaftIndex()).isGreaterThanOrEqualTo(status.getRaftAppliedIndex());
-            assertThat(status.getDbSize()).isGreaterThanOrEqualTo(status.getDbSizeInUse());
         }
     }
 

@@ -11,7 +11,6 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.netty.buffer.ByteBuf;
@@ -191,19 +190,6 @@ class ListenerGroupTest {
     }
 
     @Test
-    void a_message_over_the_limit_is_refused_as_by_go() {
-        int port = listen(loopback());
-        PutRequest large = PutRequest.newBuilder()
-                .setKey(FakeServer.bytes("k"))
-                .setValue(ByteString.copyFrom(new byte[3 << 20]))
-                .build();
-        assertThatThrownBy(() -> FakeServer.kv(dial(port)).put(large))
-                .isInstanceOf(StatusRuntimeException.class)
-                .hasMessage("RESOURCE_EXHAUSTED: grpc: received message larger than max (" + large.getSerializedSize()
-                        + " vs. 2097152)");
-    }
-
-    @Test
     void the_limit_applies_to_uncompressed_messages() {
         int port = listen(loopback());
         PutRequest large = PutRequest.newBuilder()
@@ -245,7 +231,7 @@ class ListenerGroupTest {
     }
 
     @Test
-    void a_message_far_over_the_limit_is_refused_too() {
+    void a_message_far_over_the_limit_is_refused_as_by_go() {
         int port = listen(loopback());
         PutRequest large = PutRequest.newBuilder()
                 .setValue(ByteString.copyFrom(new byte[30 << 20]))

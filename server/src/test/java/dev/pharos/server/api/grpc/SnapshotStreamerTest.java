@@ -69,22 +69,13 @@ class SnapshotStreamerTest {
         for (SnapshotResponse chunk : chunks) {
             file.write(chunk.getBlob().toByteArray());
             assertThat(chunk.getRemainingBytes()).isEqualTo(size - file.size());
+            assertThat(chunk.getBlob().size()).isLessThanOrEqualTo(CHUNK_BYTES);
             assertThat(chunk.getVersion()).isEqualTo("3.6.0");
         }
         assertThat(file.size()).isEqualTo((int) size);
         assertThat(last.getRemainingBytes()).isZero();
         assertThat(last.getBlob().toByteArray())
                 .isEqualTo(MessageDigest.getInstance("SHA-256").digest(file.toByteArray()));
-    }
-
-    @Test
-    void chunks_are_at_most_32_kib() {
-        ManualServerCall<SnapshotResponse> client = new ManualServerCall<>();
-        streamer.start(client);
-        client.grantCapacity(1_000_000);
-        await(client::isClosed);
-
-        assertThat(client.sent()).allMatch(chunk -> chunk.getBlob().size() <= CHUNK_BYTES);
     }
 
     @Test

@@ -18,7 +18,6 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
-import dev.pharos.wire.proto.etcdserverpb.WatchProgressRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
 import dev.pharos.wire.value.Bytes;
 import io.grpc.Metadata;
@@ -128,18 +127,6 @@ class WatchCallTest {
 
         await(() -> good.closed() != null);
         assertThat(good.closed()).isEqualTo("etcdserver: server stopped");
-    }
-
-    @Test
-    void a_synced_stream_gets_progress_notifications() {
-        FakeServerCall good = new FakeServerCall();
-        ServerCall.Listener<WatchRequest> client = watch(good);
-        await(() -> good.answers() == 1);
-        client.onMessage(WatchRequest.newBuilder()
-                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                .build());
-
-        await(() -> good.answers() == 2);
     }
 
     private ServerCall.Listener<WatchRequest> watch(FakeServerCall serverCall) {

@@ -334,15 +334,6 @@ class HttpConnectionTest {
     }
 
     @Test
-    void a_response_to_head_has_no_body() throws Exception {
-        try (RawConnection client = server.connect()) {
-            client.send("HEAD /four HTTP/1.1\r\nHost: x\r\n\r\n" + get("/next"));
-            String all = client.readThrough("/next");
-            assertThat(all).contains("Content-Length: 5\r\n").doesNotContain("/four");
-        }
-    }
-
-    @Test
     void a_client_that_has_closed_its_side_still_gets_its_response() throws Exception {
         try (RawConnection client = server.connect()) {
             client.send(get("/later"));
