@@ -71,14 +71,18 @@ public final class RealEtcd implements AutoCloseable {
 
     /** Runs etcdctl against this member. */
     public String ctl(String... arguments) {
+        return ctlWithInput("", arguments);
+    }
+
+    public String ctlWithInput(String input, String... arguments) {
         List<String> all = new ArrayList<>(List.of("--endpoints", process.clientUrl()));
         all.addAll(List.of(arguments));
-        return run(ETCDCTL, all);
+        return run(ETCDCTL, input, all);
     }
 
     /** Runs etcdctl on files. */
     public static String offline(String... arguments) {
-        return run(ETCDCTL, List.of(arguments));
+        return run(ETCDCTL, "", List.of(arguments));
     }
 
     /** Restores a snapshot as member {@code m} of a single-member cluster. */
@@ -90,7 +94,7 @@ public final class RealEtcd implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
         arguments.addAll(List.of("--data-dir", data.toString()));
         arguments.addAll(identity(peerUrl, cluster));
-        run(EtcdProcess.restoreProgram(), arguments);
+        run(EtcdProcess.restoreProgram(), "", arguments);
     }
 
     /** All encoded pairs at a revision. */
@@ -132,21 +136,25 @@ public final class RealEtcd implements AutoCloseable {
         return (int) answer.getAsJsonObject("HashKV").get("hash").getAsLong();
     }
 
-    private static String run(Path program, List<String> arguments) {
+    private static String run(Path program, String input, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("ETCDCTL_API", "3");
         try {
+            Path in = Files.writeString(Files.createTempFile("etcdctl", ".in"), input);
             Path out = Files.createTempFile("etcdctl", ".out");
             Path err = Files.createTempFile("etcdctl", ".err");
             try {
-                Process process = builder.redirectOutput(out.toFile())
+                Process process = builder.redirectInput(in.toFile())
+                        .redirectOutput(out.toFile())
                         .redirectError(err.toFile())
                         .start();
                 assertThat(end(process)).as(() -> command + ": " + text(err)).isZero();
+                assertThat(text(err)).doesNotContain("Error:");
                 return Files.readString(out);
             } finally {
+                Files.delete(in);
                 Files.delete(out);
                 Files.delete(err);
             }

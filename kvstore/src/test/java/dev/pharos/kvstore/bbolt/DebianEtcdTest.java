@@ -2,7 +2,7 @@ package dev.pharos.kvstore.bbolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.testkit.port.FreePort;
+import dev.pharos.kvstore.backup.RealEtcd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -32,9 +32,9 @@ class DebianEtcdTest {
 
     @BeforeEach
     void saveSnapshotOfRealStore() throws IOException {
-        DebianEtcd.requireInstalled();
+        RealEtcd.requireInstalled();
         saved = folder.resolve("saved");
-        try (DebianEtcd etcd = DebianEtcd.start(folder, folder.resolve("data"), FreePort.next())) {
+        try (RealEtcd etcd = RealEtcd.start(folder.resolve("data"), RealEtcd.freeUrl())) {
             fill(etcd);
             keysAtSave = rows(etcd);
             leasesAtSave = etcd.ctl("lease", "list").lines().count() - 1;
@@ -42,7 +42,7 @@ class DebianEtcdTest {
         }
     }
 
-    private static void fill(DebianEtcd etcd) {
+    private static void fill(RealEtcd etcd) {
         putKeys(etcd);
         String lease =
                 new Scanner(etcd.ctl("lease", "grant", "3600")).skip("lease").next();
@@ -55,7 +55,7 @@ class DebianEtcdTest {
         etcd.ctl("role", "add", "reader");
     }
 
-    private static void putKeys(DebianEtcd etcd) {
+    private static void putKeys(RealEtcd etcd) {
         for (int batch = 0; batch < 12; batch++) {
             StringBuilder puts = new StringBuilder("\n");
             for (int i = 0; i < 100; i++) {
@@ -68,7 +68,7 @@ class DebianEtcdTest {
     }
 
     /** Keys, values and revisions, without the header, which differs between runs. */
-    private static String rows(DebianEtcd etcd) {
+    private static String rows(RealEtcd etcd) {
         String json = etcd.ctl(ALL_KEYS);
         return json.substring(json.indexOf("\"kvs\""));
     }
@@ -129,7 +129,7 @@ class DebianEtcdTest {
      * The hash of all rows, the revision and the number of rows; the size differs, because a copied file is compact.
      */
     private static String status(Path snapshot) {
-        String json = DebianEtcd.offline("snapshot", "status", snapshot.toString(), "-w", "json");
+        String json = RealEtcd.offline("snapshot", "status", snapshot.toString(), "-w", "json");
         return json.substring(0, json.indexOf(",\"totalSize\""));
     }
 
@@ -151,10 +151,10 @@ class DebianEtcdTest {
     @Test
     void etcd_restored_from_a_copy_has_all_keys_and_takes_writes() throws IOException {
         Path data = folder.resolve("restored");
-        int peerPort = FreePort.next();
-        DebianEtcd.restore(copy(), data, peerPort);
+        String peerUrl = RealEtcd.freeUrl();
+        RealEtcd.restore(copy(), data, peerUrl);
         Path again = folder.resolve("again");
-        try (DebianEtcd etcd = DebianEtcd.start(folder, data, peerPort)) {
+        try (RealEtcd etcd = RealEtcd.start(data, peerUrl)) {
             assertThat(rows(etcd)).isEqualTo(keysAtSave);
             assertThat(etcd.ctl("lease", "list").lines().count() - 1).isEqualTo(leasesAtSave);
             putKeys(etcd);
