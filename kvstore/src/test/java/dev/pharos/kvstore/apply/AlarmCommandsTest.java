@@ -21,28 +21,14 @@ import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class AlarmCommandsTest {
-    @TempDir
-    private Path home;
-
-    private MachineUnderTest machine;
-
+class AlarmCommandsTest extends MachineFixture {
     @BeforeEach
-    void found() {
-        machine = MachineUnderTest.founded(home);
+    void fill() {
         machine.apply(grant(1, 60), command(put("a", "1", 1)));
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
     }
 
     @Test

@@ -13,28 +13,14 @@ import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareResult;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareTarget;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The key "k" was put at revisions 2 and 3, with "new" and lease 9; "l" at 4 with "other". */
-class CompareEvaluatorTest {
-    @TempDir
-    private Path home;
-
-    private MachineUnderTest machine;
-
+class CompareEvaluatorTest extends MachineFixture {
     @BeforeEach
     void fill() {
-        machine = MachineUnderTest.founded(home);
         machine.apply(grant(9, 60), command(put("k", "old")), command(put("k", "new", 9)), command(put("l", "other")));
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
     }
 
     @Test

@@ -6,28 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.membershippb.ClusterVersionSetRequest;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class DowngradeCommandsTest {
-    @TempDir
-    private Path home;
-
-    private MachineUnderTest machine;
-
-    @BeforeEach
-    void found() {
-        machine = MachineUnderTest.founded(home);
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
-    }
-
+class DowngradeCommandsTest extends MachineFixture {
     private DowngradeTarget present() {
         return machine.parts().cluster().state().downgrade();
     }

@@ -26,32 +26,13 @@ import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class KeyCommandsTest {
+class KeyCommandsTest extends MachineFixture {
     private static final long LEASE = 77;
-
-    @TempDir
-    private Path home;
-
-    private MachineUnderTest machine;
-
-    @BeforeEach
-    void found() {
-        machine = MachineUnderTest.founded(home);
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
-    }
 
     @Test
     void the_first_write_of_a_new_store_gets_revision_2() {

@@ -12,31 +12,12 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.membershippb.Attributes;
 import dev.pharos.wire.proto.membershippb.ClusterMemberAttrSetRequest;
 import dev.pharos.wire.proto.membershippb.ClusterVersionSetRequest;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class MembershipCommandsTest {
+class MembershipCommandsTest extends MachineFixture {
     private static final long OTHER = 5;
     private static final List<String> URLS = List.of("http://other:2380");
-
-    @TempDir
-    private Path home;
-
-    private MachineUnderTest machine;
-
-    @BeforeEach
-    void found() {
-        machine = MachineUnderTest.founded(home);
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
-    }
 
     @Test
     void the_first_entry_creates_a_member_that_has_not_started() {

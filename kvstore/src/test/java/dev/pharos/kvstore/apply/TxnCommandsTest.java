@@ -29,30 +29,11 @@ import dev.pharos.wire.proto.etcdserverpb.ResponseOp;
 import dev.pharos.wire.proto.etcdserverpb.ResponseOp.ResponseCase;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-class TxnCommandsTest {
-    @TempDir
-    private Path home;
-
-    private MachineUnderTest machine;
-
-    @BeforeEach
-    void found() {
-        machine = MachineUnderTest.founded(home);
-    }
-
-    @AfterEach
-    void close() {
-        machine.close();
-    }
-
+class TxnCommandsTest extends MachineFixture {
     @Test
     void all_changes_of_a_transaction_have_one_revision() {
         machine.applyOne(command(put("z", "0")));
