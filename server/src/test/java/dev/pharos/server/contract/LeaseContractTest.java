@@ -4,6 +4,7 @@ import static dev.pharos.server.contract.SingleMember.assertRefused;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.server.RecordingStreamObserver;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.blackbox.WatchRecorder;
 import dev.pharos.wire.error.EtcdError;
@@ -21,9 +22,6 @@ import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the rules for leases, section 7 of the API contract. */
 final class LeaseContractTest {
     private static final long LONGEST_TTL = 9_000_000_000L;
-    private static final int TIMEOUT_SECONDS = 15;
 
     private SingleMember member;
 
@@ -88,10 +85,10 @@ final class LeaseContractTest {
     }
 
     @Test
-    void rule_7_3_renewals_are_answered_in_order_and_an_unknown_lease_with_0() throws InterruptedException {
+    void rule_7_3_renewals_are_answered_in_order_and_an_unknown_lease_with_0() throws Exception {
         grant(1, 100);
         grant(2, 200);
-        Answers answers = new Answers();
+        RecordingStreamObserver<LeaseKeepAliveResponse> answers = new RecordingStreamObserver<>();
         StreamObserver<LeaseKeepAliveRequest> stream =
                 member.connection.leaseStreams().leaseKeepAlive(answers);
         for (long id : List.of(1L, 99L, 2L)) {
@@ -101,31 +98,7 @@ final class LeaseContractTest {
         assertThat(answers.next()).extracting("iD", "tTL").containsExactly(99L, 0L);
         assertThat(answers.next()).extracting("iD", "tTL").containsExactly(2L, 200L);
         stream.onCompleted();
-        assertThat(answers.ended.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("OK");
-    }
-
-    private static final class Answers implements StreamObserver<LeaseKeepAliveResponse> {
-        final BlockingQueue<LeaseKeepAliveResponse> answers = new LinkedBlockingQueue<>();
-        final BlockingQueue<String> ended = new LinkedBlockingQueue<>();
-
-        LeaseKeepAliveResponse next() throws InterruptedException {
-            return answers.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        }
-
-        @Override
-        public void onNext(LeaseKeepAliveResponse answer) {
-            answers.add(answer);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            ended.add(failure.toString());
-        }
-
-        @Override
-        public void onCompleted() {
-            ended.add("OK");
-        }
+        assertThat(answers.end()).startsWith("OK");
     }
 
     @Test

@@ -39,8 +39,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,21 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the rules for maintenance, section 10 of the API contract. Also those of sections 8 and 9 that apply to a
  * single member without users.
  */
-final class MaintenanceContractTest {
+final class MaintenanceContractTest extends SingleMemberFixture {
     private static final int PIECE = 32 * 1024;
     private static final long DEFAULT_QUOTA = 2_147_483_648L;
-
-    private SingleMember member;
-
-    @BeforeEach
-    void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        member = SingleMember.quick(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        member.close();
-    }
 
     private AlarmResponse alarm(AlarmAction action, long id, AlarmType type) {
         return member.connection

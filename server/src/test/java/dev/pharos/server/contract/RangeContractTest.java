@@ -9,7 +9,6 @@ import static dev.pharos.server.contract.SingleMember.keysOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -18,28 +17,12 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest.SortTarget;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeStreamResponse;
 import io.grpc.Status;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for ranges, section 2 of the API contract. */
-final class RangeContractTest {
-    private SingleMember member;
-
-    @BeforeEach
-    void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        member = SingleMember.quick(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        member.close();
-    }
-
+final class RangeContractTest extends SingleMemberFixture {
     private void putAll(String... keys) {
         for (String key : keys) {
             member.put(key, key);

@@ -3,7 +3,6 @@ package dev.pharos.server.contract;
 import static dev.pharos.server.contract.SingleMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
@@ -14,26 +13,10 @@ import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for revisions, section 1 of the API contract. */
-final class RevisionContractTest {
-    private SingleMember member;
-
-    @BeforeEach
-    void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        member = SingleMember.quick(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        member.close();
-    }
-
+final class RevisionContractTest extends SingleMemberFixture {
     private static RequestOp put(String key) {
         return RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(bytes(key)))

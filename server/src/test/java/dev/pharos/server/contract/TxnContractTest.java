@@ -6,7 +6,6 @@ import static dev.pharos.server.contract.SingleMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.Compare.CompareResult;
@@ -22,14 +21,10 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for transactions, section 4 of the API contract. */
-final class TxnContractTest {
+final class TxnContractTest extends SingleMemberFixture {
     private static final int MAX_OPERATIONS = 128;
 
     /** By default, Java clients read a hundred levels of nested messages, which is enough for fifty transactions. */
@@ -37,18 +32,6 @@ final class TxnContractTest {
                     KVGrpc.getTxnMethod().getRequestMarshaller(),
                     ProtoUtils.marshallerWithRecursionLimit(TxnResponse.getDefaultInstance(), 1000))
             .build();
-
-    private SingleMember member;
-
-    @BeforeEach
-    void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        member = SingleMember.quick(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        member.close();
-    }
 
     private TxnResponse run(TxnRequest.Builder txn) {
         return member.connection.kv().txn(txn.build());

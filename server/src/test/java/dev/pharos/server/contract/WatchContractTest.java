@@ -28,22 +28,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for watches, section 6 of the API contract. */
-final class WatchContractTest {
+final class WatchContractTest extends SingleMemberFixture {
     private static final int LARGE = 1 << 20;
 
-    private SingleMember member;
     private WatchRecorder watch;
 
     @BeforeEach
-    void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        member = SingleMember.quick(folder);
+    void openWatch() {
         watch = member.watch();
     }
 
     @AfterEach
-    void stop() {
+    void closeWatch() {
         watch.close();
-        member.close();
     }
 
     private static WatchCreateRequest.Builder key(String key) {

@@ -24,25 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for writes, compactions and calls in general, sections 3, 5 and 12 of the API contract. */
-final class WriteContractTest {
-    private SingleMember member;
-
-    @BeforeEach
-    void start(@TempDir(factory = MemoryFolder.class) Path folder) throws InterruptedException {
-        member = SingleMember.quick(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        member.close();
-    }
-
+final class WriteContractTest extends SingleMemberFixture {
     private static PutRequest.Builder put(String key) {
         return PutRequest.newBuilder().setKey(bytes(key));
     }
