@@ -15,6 +15,7 @@ import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -97,7 +98,7 @@ class InstallTest {
                 assertThat(follower.received()).isEmpty();
             }
             String newest = String.format("kv-%016x", log.last());
-            MemberUnderTest.await(() -> follower.stores().equals(List.of(newest)));
+            Await.until(() -> follower.stores().equals(List.of(newest)));
         }
     }
 
@@ -135,7 +136,7 @@ class InstallTest {
             backup.writeTo(body);
             assertThat(body.size()).isEqualTo((int) backup.sizeBytes());
             backup.close();
-            MemberUnderTest.await(() -> !follower.stores().contains("kv"));
+            Await.until(() -> !follower.stores().contains("kv"));
             assertThatThrownBy(() -> view.range(ALL)).isInstanceOf(BackendClosedException.class);
             assertThat(follower.facts()).isEqualTo(leader.facts());
         }

@@ -9,6 +9,7 @@ import dev.pharos.kvstore.watch.RecordingSink;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class InstallWatchTest {
         WatchStreamHandle stream = member.hub.openStream(sink, WatchStreamOptions.defaults());
         assertThat(stream.create(new WatchSpec(0, KeyRange.all(), from, Set.of())))
                 .isTrue();
-        MemberUnderTest.await(() -> sink.requestsDone() == 1 || !sink.isReady());
+        Await.until(() -> sink.requestsDone() == 1 || !sink.isReady());
         return sink;
     }
 
@@ -57,7 +58,7 @@ class InstallWatchTest {
     }
 
     private static void awaitRevision(RecordingSink sink, long revision) {
-        MemberUnderTest.await(() -> revisions(sink).contains(revision));
+        Await.until(() -> revisions(sink).contains(revision));
     }
 
     private static List<Long> from(long first, long last) {
@@ -113,7 +114,7 @@ class InstallWatchTest {
 
             awaitRevision(future, 302);
             assertThat(revisions(future)).isEqualTo(from(220, 302));
-            MemberUnderTest.await(() -> live.responses().stream().anyMatch(WatchResponse::getCanceled));
+            Await.until(() -> live.responses().stream().anyMatch(WatchResponse::getCanceled));
             WatchResponse last = live.responses().get(live.responses().size() - 1);
             assertThat(last.getCompactRevision()).isEqualTo(200);
             assertThat(revisions(live)).isEmpty();

@@ -48,15 +48,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A member with a data directory. The test feeds it with entries and with snapshots of another member. */
 final class MemberUnderTest implements AutoCloseable {
     private static final WalOptions SMALL_LOG = WalOptions.ofSegmentBytes(1 << 16);
-    private static final Duration LONG_ENOUGH = Duration.ofSeconds(60);
     static final WatchHubOptions FEW_RECENT = WatchHubOptions.defaults().withRecentBytes(4096);
 
     final DataDir dir;
@@ -238,14 +235,6 @@ final class MemberUnderTest implements AutoCloseable {
         }
         facts.put("leases", all);
         return facts;
-    }
-
-    static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + LONG_ENOUGH.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     @Override

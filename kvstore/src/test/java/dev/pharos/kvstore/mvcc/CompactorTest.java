@@ -9,6 +9,7 @@ import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.model.Event;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;
@@ -68,8 +69,8 @@ final class CompactorTest {
     private static void assertFinishes(Path copy, ModelStore model) {
         try (Backend backend = Backend.open(copy, BackendOptions.defaults());
                 MvccStore store = MvccStore.open(backend, StoreOptions.defaults(), LeaseAttachmentListener.IGNORED)) {
-            ConditionWait.until(() -> StoreRevisions.of(backend).finishedRevision() == 50);
-            ConditionWait.until(() -> store.logicalBytes() == model.bytes());
+            Await.until(() -> StoreRevisions.of(backend).finishedRevision() == 50);
+            Await.until(() -> store.logicalBytes() == model.bytes());
             assertThat(places(backend))
                     .isEqualTo(model.stored().stream()
                             .map(event -> new Event.SubRevision(event.revision(), event.sub()))
@@ -120,7 +121,7 @@ final class CompactorTest {
             put(store, OTHER);
             store.compact(4).isDone();
             store.publish();
-            ConditionWait.until(store::hasDeadKeys);
+            Await.until(store::hasDeadKeys);
             put(store, KEY);
             assertThat(store.view().range(RangeQuery.of(KeyRange.single(KEY))).count())
                     .isEqualTo(1);

@@ -16,6 +16,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.read.RangeScan;
 import dev.pharos.kvstore.mvcc.read.RangeSize;
 import dev.pharos.kvstore.mvcc.record.HistoryRow;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.value.Bytes;
@@ -241,8 +242,7 @@ final class MvccStorePropertyTest {
             compaction.join();
             tested.restart();
             flushed = model.copy();
-            ConditionWait.until(
-                    () -> StoreRevisions.of(tested.backend()).finishedRevision() >= model.compactRevision());
+            Await.until(() -> StoreRevisions.of(tested.backend()).finishedRevision() >= model.compactRevision());
             compaction = CompletableFuture.completedFuture(null);
         }
 

@@ -13,6 +13,7 @@ import dev.pharos.kvstore.model.Event.Kind;
 import dev.pharos.kvstore.model.Event.SubRevision;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.mvcc.record.KeyBucketRow;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ final class StoreExportTest {
                     assertThat(copy.hash().hashKv(revision).hash())
                             .isEqualTo(revision == 40 ? copy.hash().hashKv(40).hash() : hash(store, revision));
                 }
-                ConditionWait.until(() -> copy.logicalBytes() == store.logicalBytes());
+                Await.until(() -> copy.logicalBytes() == store.logicalBytes());
                 assertThat(copy.read(41, 1000, 1 << 20).events())
                         .hasSameSizeAs(store.read(41, 1000, 1 << 20).events());
             }

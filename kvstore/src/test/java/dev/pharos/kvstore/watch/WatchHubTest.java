@@ -16,6 +16,7 @@ import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchSpec;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,15 +47,6 @@ class WatchHubTest {
                         clock::get, new SplittableRandom(1), WatchMetricsListener.NONE, failures::add, () -> {}));
     }
 
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            LockSupport.parkNanos(100_000);
-            assertThat(Thread.currentThread().isInterrupted())
-                    .as("still waiting")
-                    .isFalse();
-        }
-    }
-
     private static int events(RecordingSink sink) {
         return sink.responses().stream().mapToInt(WatchResponse::getEventsCount).sum();
     }
@@ -66,13 +57,13 @@ class WatchHubTest {
             RecordingSink sink = RecordingSink.open();
             WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
             assertThat(stream.create(WatchEngineHarness.key("a"))).isTrue();
-            await(() -> sink.requestsDone() == 1);
+            Await.until(() -> sink.requestsDone() == 1);
             hub.published(history.put("a", "1"));
-            await(() -> events(sink) == 1);
+            Await.until(() -> events(sink) == 1);
             stream.requestProgress();
-            await(() -> sink.responses().size() == 3);
+            Await.until(() -> sink.responses().size() == 3);
             stream.cancel(0);
-            await(() -> sink.responses().size() == 4);
+            Await.until(() -> sink.responses().size() == 4);
             stream.close();
         }
         assertThat(failures).isEmpty();
@@ -87,10 +78,10 @@ class WatchHubTest {
             WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
             stream.create(WatchEngineHarness.key("a"));
             stream.create(WatchEngineHarness.since(2, WatchEngineHarness.key("a")));
-            await(() -> events(sink) == 2);
+            Await.until(() -> events(sink) == 2);
             assertThat(sink.responses().get(0).getHeader().getRevision()).isEqualTo(3);
             hub.published(history.put("a", "3"));
-            await(() -> events(sink) == 4);
+            Await.until(() -> events(sink) == 4);
             stream.close();
         }
         assertThat(failures).isEmpty();
@@ -102,10 +93,10 @@ class WatchHubTest {
             RecordingSink sink = RecordingSink.open();
             WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
             stream.create(WatchEngineHarness.key("a", WatchFlag.PROGRESS));
-            await(() -> sink.requestsDone() == 1);
+            Await.until(() -> sink.requestsDone() == 1);
             clock.addAndGet(Duration.ofMinutes(12).toNanos());
             hub.tick();
-            await(() -> sink.responses().size() == 2);
+            Await.until(() -> sink.responses().size() == 2);
             assertThat(sink.responses().get(1).getHeader().getRevision()).isEqualTo(1);
         }
     }
@@ -136,11 +127,11 @@ class WatchHubTest {
                     hub.openStream(needs, new WatchStreamOptions(LeaderRequirement.NEEDED, FairBudget.unlimited()));
             WatchStreamHandle other = hub.openStream(needsNot, WatchStreamOptions.defaults());
             hub.leaderLost();
-            await(() -> needs.end().isPresent());
+            Await.until(() -> needs.end().isPresent());
             assertThat(needs.end()).contains(EtcdError.NO_LEADER);
             assertThat(needsNot.end()).isEmpty();
             hub.endAll(EtcdError.STOPPED);
-            await(() -> needsNot.end().isPresent());
+            Await.until(() -> needsNot.end().isPresent());
             one.close();
             other.close();
         }
@@ -172,7 +163,7 @@ class WatchHubTest {
             assertThat(stream.create(WatchEngineHarness.key("a"))).isFalse();
             sink.makeRoom(100);
             stream.onReady();
-            await(() -> sink.requestsDone() == 5);
+            Await.until(() -> sink.requestsDone() == 5);
             assertThat(stream.create(WatchEngineHarness.key("a"))).isTrue();
         }
     }
@@ -204,8 +195,8 @@ class WatchHubTest {
             RecordingSink sink = RecordingSink.open();
             WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
             stream.create(WatchEngineHarness.since(2, WatchEngineHarness.key("a")));
-            await(() -> sink.end().isPresent());
-            await(() -> !failures.isEmpty());
+            Await.until(() -> sink.end().isPresent());
+            Await.until(() -> !failures.isEmpty());
             assertThat(failures).hasSize(1);
             assertThat(failures.get(0)).hasMessage("the disk is broken");
         }
@@ -294,8 +285,8 @@ class WatchHubTest {
         void finish() {
             sink.makeRoom(Long.MAX_VALUE / 4);
             stream.onReady();
-            await(() -> stream.create(WatchEngineHarness.withId(1000, WatchEngineHarness.key("z"))));
-            await(() -> {
+            Await.until(() -> stream.create(WatchEngineHarness.withId(1000, WatchEngineHarness.key("z"))));
+            Await.until(() -> {
                 stream.requestProgress();
                 LockSupport.parkNanos(1_000_000);
                 return sink.responses().stream()

@@ -9,12 +9,12 @@ import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.storage.wal.WalOptions;
 import dev.pharos.raft.transport.MemoryNetwork;
+import dev.pharos.testkit.await.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,9 +41,9 @@ class QuietProposalTest {
                 .start();
         // Any input starts the first turn of the loop, in which the founding entry is committed.
         node.unreachable(2);
-        until(() -> node.status().applied() == 1);
+        Await.until(() -> node.status().applied() == 1);
         node.campaign();
-        until(() -> node.status().role() == RoleName.LEADER);
+        Await.until(() -> node.status().role() == RoleName.LEADER);
     }
 
     @AfterEach
@@ -74,12 +74,6 @@ class QuietProposalTest {
     void quiet_proposals_of_a_stopped_member_are_refused() throws Exception {
         node.close();
         PendingProposalsTest.assertFailed(quietly(1), NodeStoppedException.class);
-    }
-
-    private static void until(BooleanSupplier reached) {
-        while (!reached.getAsBoolean()) {
-            Thread.onSpinWait();
-        }
     }
 
     private CompletableFuture<Integer> quietly(long requestId) {

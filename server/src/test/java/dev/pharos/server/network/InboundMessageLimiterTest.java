@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.listen.fakes.FakeServer;
 import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import io.grpc.ManagedChannel;
@@ -221,22 +222,16 @@ final class InboundMessageLimiterTest {
         try (RawConnection client = call("/etcdserverpb.KV/Put")) {
             data(client, 0, prefix(message.length));
             sendInFrames(client, message);
-            awaitHeld(message.length);
+            Await.until(() -> budget.heldBytes() >= message.length);
             data(client, WireBytes.END_STREAM, new byte[0]);
             assertThat(readHeaders(client)).contains("grpc-status: 0");
-            awaitHeld(0);
+            Await.until(() -> budget.heldBytes() <= 0);
         }
     }
 
     private static void sendInFrames(RawConnection client, byte[] message) throws IOException {
         for (int at = 0; at < message.length; at += 16_000) {
             data(client, 0, Arrays.copyOfRange(message, at, Math.min(message.length, at + 16_000)));
-        }
-    }
-
-    private void awaitHeld(long min) {
-        while (min == 0 ? budget.heldBytes() > 0 : budget.heldBytes() < min) {
-            Thread.onSpinWait();
         }
     }
 

@@ -10,6 +10,7 @@ import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.RawConnection;
 import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.health.FakeMember;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import io.grpc.ManagedChannel;
@@ -38,8 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,12 +96,6 @@ class JsonGatewayTest {
 
     private static String header(Metadata headers, String name) {
         return headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
-    }
-
-    private static void awaitCount(IntSupplier count, int expected) {
-        while (count.getAsInt() != expected) {
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     private void put(String key, String value) {
@@ -240,7 +233,7 @@ class JsonGatewayTest {
                     .contains("\"value\":\"MQ==\"");
             assertThat(services.watch.open()).isEqualTo(1);
         }
-        awaitCount(services.watch::open, 0);
+        Await.until(() -> services.watch.open() == 0);
     }
 
     @Test
@@ -257,7 +250,7 @@ class JsonGatewayTest {
             put("foo", "2");
             client.readThrough("\"value\":\"Mg==\"");
         }
-        awaitCount(services.watch::open, 0);
+        Await.until(() -> services.watch.open() == 0);
     }
 
     @Test
@@ -267,7 +260,7 @@ class JsonGatewayTest {
             client.socket().shutdownOutput();
             assertThat(client.readToEnd()).contains("{\"error\":{\"code\":1,\"message\":\"context canceled\"}}\n");
         }
-        awaitCount(services.watch::open, 0);
+        Await.until(() -> services.watch.open() == 0);
     }
 
     @Test
@@ -277,16 +270,16 @@ class JsonGatewayTest {
             client.socket().shutdownOutput();
             assertThat(client.readToEnd()).isEqualTo("\r\n");
         }
-        awaitCount(services.watch::open, 0);
+        Await.until(() -> services.watch.open() == 0);
     }
 
     @Test
     void a_watch_ignores_an_invalid_request() throws Exception {
         try (RawConnection client = server.connect()) {
             client.send(post("/v3/watch", "nonsense"));
-            awaitCount(services.watch::open, 1);
+            Await.until(() -> services.watch.open() == 1);
         }
-        awaitCount(services.watch::open, 0);
+        Await.until(() -> services.watch.open() == 0);
     }
 
     @Test
@@ -302,7 +295,7 @@ class JsonGatewayTest {
         HttpResponse<String> malformed = server.post("/v3/lease/keepalive", "{\"ID\":[]}");
         assertThat(malformed.statusCode()).isEqualTo(200);
         assertThat(malformed.body()).isEmpty();
-        awaitCount(services.lease::open, 0);
+        Await.until(() -> services.lease.open() == 0);
     }
 
     @Test
@@ -318,7 +311,7 @@ class JsonGatewayTest {
             client.send(post("/v3/kv/range", "{}"));
             client.readThrough("\"header\"");
         }
-        awaitCount(services.lease::open, 0);
+        Await.until(() -> services.lease.open() == 0);
     }
 
     @Test
@@ -379,7 +372,7 @@ class JsonGatewayTest {
         put("foo", "1");
         assertThat(frames.take()).contains("\"events\":[").doesNotContain("\n");
         socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
-        awaitCount(services.watch::open, 0);
+        Await.until(() -> services.watch.open() == 0);
     }
 
     @Test
@@ -398,7 +391,7 @@ class JsonGatewayTest {
         assertThat(keepalive.take()).contains("\"ID\":\"1\"");
         assertThat(keepalive.take()).contains("\"ID\":\"2\"");
         leases.abort();
-        awaitCount(services.lease::open, 0);
+        Await.until(() -> services.lease.open() == 0);
     }
 
     @Test

@@ -9,15 +9,14 @@ import dev.pharos.kvstore.mvcc.LeaseAttachmentListener;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.mvcc.StoreOptions;
 import dev.pharos.kvstore.mvcc.WriteTxn;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.proto.etcdserverpb.SnapshotResponse;
 import dev.pharos.wire.value.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,7 +58,7 @@ class SnapshotStreamerTest {
         ManualServerCall<SnapshotResponse> client = new ManualServerCall<>();
         streamer.start(client);
         client.grantCapacity(1_000_000);
-        await(client::isClosed);
+        Await.until(client::isClosed);
 
         assertThat(client.failure()).isNull();
         List<SnapshotResponse> chunks = new ArrayList<>(client.sent());
@@ -86,7 +85,7 @@ class SnapshotStreamerTest {
         for (int i = 1; i <= 3; i++) {
             client.grantCapacity(1);
             int sent = i;
-            await(() -> client.sent().size() == sent);
+            Await.until(() -> client.sent().size() == sent);
         }
         while (!client.isClosed()) {
             if (!client.isReady()) {
@@ -112,7 +111,7 @@ class SnapshotStreamerTest {
         }
         ManualServerCall<SnapshotResponse> last = started();
         last.grantCapacity(1_000_000);
-        await(last::isClosed);
+        Await.until(last::isClosed);
 
         assertThat(last.isCompleted()).isTrue();
     }
@@ -123,7 +122,7 @@ class SnapshotStreamerTest {
             ManualServerCall<SnapshotResponse> client = new ManualServerCall<>();
             streamer.start(client);
             client.grantCapacity(1);
-            await(() -> !client.sent().isEmpty() || client.isClosed());
+            Await.until(() -> !client.sent().isEmpty() || client.isClosed());
             if (client.failure() == null) {
                 return client;
             }
@@ -151,7 +150,7 @@ class SnapshotStreamerTest {
         txn.end();
         store.publish();
         client.grantCapacity(1_000_000);
-        await(client::isClosed);
+        Await.until(client::isClosed);
 
         assertThat(client.sent().stream()
                         .mapToLong(chunk -> chunk.getBlob().size())
@@ -172,14 +171,6 @@ class SnapshotStreamerTest {
     private long size() {
         try (Backup backup = Backup.of(backend)) {
             return backup.sizeBytes();
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            Thread.onSpinWait();
         }
     }
 }

@@ -15,6 +15,7 @@ import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.kvstore.watch.protocol.WatchHubOptions;
 import dev.pharos.kvstore.watch.protocol.WatchMetricsListener;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
@@ -25,11 +26,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,13 +68,13 @@ class WatchCallTest {
     void the_next_request_is_read_after_the_previous_one() {
         FakeServerCall good = new FakeServerCall();
         ServerCall.Listener<WatchRequest> client = watch(good);
-        await(() -> good.answers() == 1);
-        await(() -> good.requested() == 2);
+        Await.until(() -> good.answers() == 1);
+        Await.until(() -> good.requested() == 2);
         client.onMessage(WatchRequest.getDefaultInstance());
         assertThat(good.requested()).isEqualTo(3);
 
         put();
-        await(() -> good.answers() == 2);
+        Await.until(() -> good.answers() == 2);
         assertThat(good.closed()).isNull();
     }
 
@@ -83,15 +82,15 @@ class WatchCallTest {
     void a_half_closed_stream_still_gets_events() {
         FakeServerCall good = new FakeServerCall();
         ServerCall.Listener<WatchRequest> client = watch(good);
-        await(() -> good.answers() == 1);
+        Await.until(() -> good.answers() == 1);
         client.onHalfClose();
         put();
-        await(() -> good.answers() == 2);
+        Await.until(() -> good.answers() == 2);
         client.onCancel();
         put();
         FakeServerCall other = new FakeServerCall();
         watch(other);
-        await(() -> other.answers() == 1);
+        Await.until(() -> other.answers() == 1);
 
         assertThat(good.answers()).isEqualTo(2);
     }
@@ -100,16 +99,16 @@ class WatchCallTest {
     void a_broken_stream_does_not_affect_others() {
         FakeServerCall good = new FakeServerCall();
         watch(good);
-        await(() -> good.answers() == 1);
+        Await.until(() -> good.answers() == 1);
         for (Throwable error : List.of(new IllegalStateException("call is closed"), new OutOfMemoryError("direct"))) {
             FakeServerCall broken = new FakeServerCall();
             watch(broken);
-            await(() -> broken.answers() == 1);
+            Await.until(() -> broken.answers() == 1);
             broken.failWith(error);
             int before = good.answers();
             put();
             put();
-            await(() -> good.answers() > before);
+            Await.until(() -> good.answers() > before);
         }
 
         assertThat(failure.get()).isNull();
@@ -121,11 +120,11 @@ class WatchCallTest {
         watch(good);
         FakeServerCall closed = new FakeServerCall();
         watch(closed);
-        await(() -> good.answers() == 1 && closed.answers() == 1);
+        Await.until(() -> good.answers() == 1 && closed.answers() == 1);
         closed.failWith(new IllegalStateException("call already closed"));
         hub.endAll(EtcdError.STOPPED);
 
-        await(() -> good.closed() != null);
+        Await.until(() -> good.closed() != null);
         assertThat(good.closed()).isEqualTo("etcdserver: server stopped");
     }
 
@@ -144,14 +143,6 @@ class WatchCallTest {
         txn.put(Bytes.fromUtf8("a"), Bytes.fromUtf8("1"), 0);
         txn.end();
         hub.published(store.publish());
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(deadline);
-            Thread.onSpinWait();
-        }
     }
 
     /** gRPC's side of a call. */

@@ -36,7 +36,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -269,7 +268,7 @@ final class GrpcMetricsTest {
             assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(
                             wire, EchoService.UNARY, CallOptions.DEFAULT, "PERMISSION_DENIED"))
                     .isInstanceOf(StatusRuntimeException.class);
-            awaitHandled(3);
+            Await.until(() -> sumOfHandled() >= 3);
         } finally {
             wire.shutdownNow();
             network.shutdownNow();
@@ -280,15 +279,6 @@ final class GrpcMetricsTest {
                 .isEqualTo("1117");
         assertThat(scrape.value("etcd_network_client_grpc_sent_bytes_total")).isEqualTo("1300");
         assertThat(handled("Unary", "unary", "PermissionDenied")).isEqualTo("1");
-    }
-
-    /** Over a network, the client may receive the response before the server has closed the stream. */
-    private void awaitHandled(int calls) {
-        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
-        while (sumOfHandled() < calls) {
-            assertThat(System.nanoTime()).as("calls are counted in the end").isLessThan(deadline);
-            Thread.onSpinWait();
-        }
     }
 
     private double sumOfHandled() {
