@@ -149,8 +149,7 @@ final class AutoMaintenanceTest {
     void leases_that_fill_the_memory_cost_no_history() throws InterruptedException {
         startWithOwnClock(1);
         for (int hour = 0; hour < 3; hour++) {
-            client.leases()
-                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
+            client.lease().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
             assertThat(write("setting", 10)).isEqualTo(FINE);
             pass(HOUR);
         }
@@ -220,14 +219,14 @@ final class AutoMaintenanceTest {
     void a_flood_is_refused_first_and_others_go_on() throws InterruptedException {
         start(1, "--quota-backend-bytes=16777216", "--unsafe-no-fsync");
         LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
-        client.leases().leaseGrant(lease);
+        client.lease().leaseGrant(lease);
 
         assertThat(fill("jobs/1", 40_000)).contains(FULL);
         assertThat(write("jobs/2", 40_000)).contains(FULL);
         assertThat(fill("reports/1", 40_000)).contains(FULL);
 
         assertThat(alarms()).isZero();
-        client.leases().leaseGrant(lease);
+        client.lease().leaseGrant(lease);
         for (int i = 0; i < 100; i++) {
             assertThat(write("discovery/orders/instances/" + i, 300)).isEqualTo(FINE);
         }

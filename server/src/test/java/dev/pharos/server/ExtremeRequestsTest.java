@@ -219,12 +219,12 @@ class ExtremeRequestsTest {
                     client.kv().txn(txn(op(range.clone().setRevision(extreme).build()))));
             errorOf(() -> client.kv()
                     .compact(CompactionRequest.newBuilder().setRevision(extreme).build()));
-            errorOf(() -> client.leases()
+            errorOf(() -> client.lease()
                     .leaseGrant(LeaseGrantRequest.newBuilder()
                             .setID(extreme)
                             .setTTL(extreme)
                             .build()));
-            errorOf(() -> client.leases()
+            errorOf(() -> client.lease()
                     .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
                             .setID(extreme)
                             .setKeys(true)

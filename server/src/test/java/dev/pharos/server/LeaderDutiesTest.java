@@ -58,7 +58,7 @@ class LeaderDutiesTest {
                     try (LocalClusterClient client = new LocalClusterClient(member)) {
                         assertThat(errorOf(() -> client.kv().put(put("a", "3"))))
                                 .contains(FULL);
-                        assertThat(errorOf(() -> client.leases()
+                        assertThat(errorOf(() -> client.lease()
                                         .leaseGrant(LeaseGrantRequest.newBuilder()
                                                 .setTTL(60)
                                                 .build())))
@@ -124,10 +124,10 @@ class LeaderDutiesTest {
     void a_leader_change_extends_leases_and_they_still_expire() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home, 3, FAST_ELECTION);
                 LocalClusterClient client = new LocalClusterClient(cluster.leader())) {
-            client.leases()
+            client.lease()
                     .leaseGrant(
                             LeaseGrantRequest.newBuilder().setID(1).setTTL(1000).build());
-            client.leases()
+            client.lease()
                     .leaseGrant(
                             LeaseGrantRequest.newBuilder().setID(2).setTTL(3).build());
             client.kv().put(put("a", "1", 2));
@@ -158,7 +158,7 @@ class LeaderDutiesTest {
         try (LocalCluster cluster = LocalCluster.start(
                         home, 3, FAST_ELECTION[0], FAST_ELECTION[1], "--feature-gates=LeaseCheckpoint=true");
                 LocalClusterClient client = new LocalClusterClient(cluster.leader())) {
-            client.leases()
+            client.lease()
                     .leaseGrant(
                             LeaseGrantRequest.newBuilder().setID(1).setTTL(1000).build());
             cluster.leader()
@@ -189,7 +189,7 @@ class LeaderDutiesTest {
     }
 
     private static LeaseTimeToLiveResponse timeToLive(LocalClusterClient client, long lease) {
-        return client.leases()
+        return client.lease()
                 .leaseTimeToLive(
                         LeaseTimeToLiveRequest.newBuilder().setID(lease).build());
     }

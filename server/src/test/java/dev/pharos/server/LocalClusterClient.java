@@ -1,27 +1,19 @@
 package dev.pharos.server;
 
 import dev.pharos.kvstore.validation.TestRequests;
+import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
-import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
-import dev.pharos.wire.proto.etcdserverpb.KVGrpc.KVBlockingStub;
-import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
-import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc.LeaseBlockingStub;
-import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc;
-import dev.pharos.wire.proto.etcdserverpb.MaintenanceGrpc.MaintenanceBlockingStub;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import java.util.concurrent.TimeUnit;
 
 /** A gRPC client of a {@link LocalCluster} or of one of its members. */
-public final class LocalClusterClient implements AutoCloseable {
+public final class LocalClusterClient extends Connection {
     private static final int PUTS_PER_TXN = 100;
-
-    private final ManagedChannel channel;
+    private static final int TIMEOUT_SECONDS = 60;
 
     public LocalClusterClient(LocalCluster cluster) {
         this(cluster.endpoint());
@@ -32,26 +24,12 @@ public final class LocalClusterClient implements AutoCloseable {
     }
 
     private LocalClusterClient(String endpoint) {
-        this.channel = NettyChannelBuilder.forTarget(endpoint)
-                .usePlaintext()
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .build();
-    }
-
-    public ManagedChannel channel() {
-        return channel;
-    }
-
-    public KVBlockingStub kv() {
-        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-    }
-
-    public LeaseBlockingStub leases() {
-        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
-    }
-
-    public MaintenanceBlockingStub maintenance() {
-        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+        super(
+                NettyChannelBuilder.forTarget(endpoint)
+                        .usePlaintext()
+                        .maxInboundMessageSize(Integer.MAX_VALUE)
+                        .build(),
+                TIMEOUT_SECONDS);
     }
 
     public RangeResponse get(String key) {
@@ -85,10 +63,5 @@ public final class LocalClusterClient implements AutoCloseable {
             return failure.getStatus().getCode() + " " + failure.getStatus().getDescription();
         }
         return "no error";
-    }
-
-    @Override
-    public void close() {
-        channel.shutdownNow();
     }
 }

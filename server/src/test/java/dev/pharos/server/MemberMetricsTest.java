@@ -176,9 +176,9 @@ class MemberMetricsTest {
     }
 
     private void leases() {
-        client.leases()
+        client.lease()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(1).build());
-        client.leases()
+        client.lease()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(2).setTTL(3600).build());
         LeaseGrpc.newStub(client.channel())
                 .leaseKeepAlive(new IgnoringObserver<LeaseKeepAliveResponse>())

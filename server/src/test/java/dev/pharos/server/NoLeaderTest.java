@@ -58,7 +58,7 @@ class NoLeaderTest {
         hasLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         leaderRequired =
                 ClientInterceptors.intercept(client.channel(), MetadataUtils.newAttachHeadersInterceptor(hasLeader));
-        client.leases()
+        client.lease()
                 .leaseGrant(
                         LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3600).build());
     }

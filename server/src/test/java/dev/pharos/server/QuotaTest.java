@@ -62,7 +62,7 @@ class QuotaTest {
                 .containsExactly(
                         "memberID:" + Long.toUnsignedString(cluster.server().memberId()) + " alarm:NOSPACE");
         assertThat(errorOf(() -> client.kv().put(put("tiny", "1")))).contains(FULL);
-        assertThat(errorOf(() -> client.leases()
+        assertThat(errorOf(() -> client.lease()
                         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())))
                 .contains(FULL);
         assertThat(errorOf(() -> client.kv().txn(either(List.of(op(range("a"))), List.of(op(put("x", "1")))))))
@@ -91,7 +91,7 @@ class QuotaTest {
         assertThat(errorOf(() -> grant(Long.MAX_VALUE))).contains(FULL);
         assertThat(errorOf(() -> client.kv().txn(txn(op(range("")))))).contains("key is not provided");
         assertThat(errorOf(() -> client.kv().deleteRange(delete("")))).contains("key is not provided");
-        assertThat(errorOf(() -> client.leases()
+        assertThat(errorOf(() -> client.lease()
                         .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build())))
                 .contains("lease not found");
     }
@@ -134,7 +134,7 @@ class QuotaTest {
     }
 
     private void grant(long ttl) {
-        client.leases().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttl).build());
+        client.lease().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(ttl).build());
     }
 
     private void fillUp() {

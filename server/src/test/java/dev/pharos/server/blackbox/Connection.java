@@ -12,13 +12,19 @@ import io.netty.handler.ssl.SslContext;
 import java.util.concurrent.TimeUnit;
 
 /** A gRPC connection to one server, with a stub for each of its services. */
-public final class Connection implements AutoCloseable {
+public class Connection implements AutoCloseable {
     private static final int DEADLINE_SECONDS = 30;
     private static final int LARGEST_ANSWER_BYTES = 64 << 20;
 
     private final ManagedChannel channel;
+    private final int deadlineSeconds;
 
     private Connection(ManagedChannel channel) {
+        this(channel, DEADLINE_SECONDS);
+    }
+
+    protected Connection(ManagedChannel channel, int deadlineSeconds) {
+        this.deadlineSeconds = deadlineSeconds;
         this.channel = channel;
     }
 
@@ -49,23 +55,23 @@ public final class Connection implements AutoCloseable {
     }
 
     public KVGrpc.KVBlockingStub kv() {
-        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
     }
 
     public LeaseGrpc.LeaseBlockingStub lease() {
-        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
     }
 
     public MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
-        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
     }
 
     public ClusterGrpc.ClusterBlockingStub cluster() {
-        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
     }
 
     public AuthGrpc.AuthBlockingStub auth() {
-        return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+        return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
     }
 
     /** Returns a stub without a deadline, because a watch stream lasts until it is closed. */

@@ -187,7 +187,7 @@ class DiskFaultTest {
     private static void expectRefusals(PlainGrpcConnection connection) {
         assertThatThrownBy(() -> put(connection, "key", "small")).satisfies(DiskFaultTest::expectNoSpace);
         assertThatThrownBy(() -> connection
-                        .leases()
+                        .lease()
                         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(100).build()))
                 .satisfies(DiskFaultTest::expectNoSpace);
     }

@@ -82,7 +82,7 @@ final class LeaseClient implements Runnable {
         Lease lease = leaseRecords.asking(id, ttl);
         own.add(lease);
         source.connection()
-                .leases()
+                .lease()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
         lease.granted();
     }
@@ -91,7 +91,7 @@ final class LeaseClient implements Runnable {
     private void renew(Lease lease) {
         boolean mustExist = lease.mustExist();
         long askedNanos = System.nanoTime();
-        if (SingleLeaseRenewal.ask(source.connection(), lease.id()) > 0) {
+        if (SingleLeaseRenewal.ask(source.connection().renewals(), lease.id()) > 0) {
             lease.renewed(askedNanos);
         } else if (mustExist) {
             leaseRecords.surprise("lease " + lease.id() + " was not found to be renewed");
@@ -120,7 +120,7 @@ final class LeaseClient implements Runnable {
         lease.revoking();
         try {
             source.connection()
-                    .leases()
+                    .lease()
                     .leaseRevoke(
                             LeaseRevokeRequest.newBuilder().setID(lease.id()).build());
             lease.revoked();

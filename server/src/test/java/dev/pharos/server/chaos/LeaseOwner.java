@@ -30,7 +30,7 @@ final class LeaseOwner implements AutoCloseable {
         this.connection = connection;
         this.key = key;
         this.lease = connection
-                .leases()
+                .lease()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build())
                 .getID();
         var unused = connection.kv().put(put(key).setLease(lease).build());

@@ -79,7 +79,7 @@ class LostMajorityTest {
         try (PlainGrpcConnection connection =
                 new PlainGrpcConnection(member.ports().client())) {
             connection
-                    .leases()
+                    .lease()
                     .leaseGrant(LeaseGrantRequest.newBuilder()
                             .setID(LEASE)
                             .setTTL(3600)
@@ -112,7 +112,7 @@ class LostMajorityTest {
                 return new Held(
                         keys.toBuilder().clearHeader().build(),
                         connection
-                                .leases()
+                                .lease()
                                 .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                                 .getLeasesList(),
                         header.getClusterId(),

@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc.LeaseStub;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import io.grpc.Status;
@@ -8,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Renews a lease once, on its own stream. */
-final class SingleLeaseRenewal implements StreamObserver<LeaseKeepAliveResponse> {
+public final class SingleLeaseRenewal implements StreamObserver<LeaseKeepAliveResponse> {
     private final CompletableFuture<Long> answer = new CompletableFuture<>();
 
     private SingleLeaseRenewal() {}
@@ -16,9 +17,9 @@ final class SingleLeaseRenewal implements StreamObserver<LeaseKeepAliveResponse>
     /**
      * Returns the new TTL, or 0 if the lease doesn't exist. Throws a {@code StatusRuntimeException} if the call fails.
      */
-    static long ask(PlainGrpcConnection connection, long lease) {
+    public static long ask(LeaseStub leases, long lease) {
         SingleLeaseRenewal renewal = new SingleLeaseRenewal();
-        StreamObserver<LeaseKeepAliveRequest> questions = connection.renewals().leaseKeepAlive(renewal);
+        StreamObserver<LeaseKeepAliveRequest> questions = leases.leaseKeepAlive(renewal);
         questions.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
         try {
             return renewal.answer.join();

@@ -62,7 +62,7 @@ class StopTest {
                 PlainGrpcConnection other =
                         new PlainGrpcConnection(setting.ports().client())) {
             connection
-                    .leases()
+                    .lease()
                     .leaseGrant(LeaseGrantRequest.newBuilder()
                             .setID(LEASE)
                             .setTTL(3600)
@@ -155,7 +155,7 @@ class StopTest {
                 .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .lock(mine);
         long lease = connection
-                .leases()
+                .lease()
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3600).build())
                 .getID();
         RecordingStreamObserver<LockResponse> waiting = new RecordingStreamObserver<>();

@@ -99,7 +99,7 @@ final class StoreVerification {
     private void checkLeaseList() {
         Set<Long> told = new HashSet<>();
         connection
-                .leases()
+                .lease()
                 .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
                 .getLeasesList()
                 .forEach(lease -> told.add(lease.getID()));
@@ -313,7 +313,7 @@ final class StoreVerification {
 
     private void checkLease(Lease lease) {
         LeaseTimeToLiveResponse told = connection
-                .leases()
+                .lease()
                 .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
                         .setID(lease.id())
                         .setKeys(true)

@@ -38,7 +38,7 @@ class LocalClusterTest {
     void acknowledged_writes_survive_restarts() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(home);
                 LocalClusterClient client = new LocalClusterClient(cluster)) {
-            client.leases()
+            client.lease()
                     .leaseGrant(LeaseGrantRequest.newBuilder()
                             .setID(77)
                             .setTTL(3600)
@@ -71,7 +71,7 @@ class LocalClusterTest {
                             .hashKV(HashKVRequest.getDefaultInstance())
                             .getHash())
                     .isEqualTo(hash);
-            LeaseTimeToLiveResponse lease = client.leases()
+            LeaseTimeToLiveResponse lease = client.lease()
                     .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
                             .setID(77)
                             .setKeys(true)

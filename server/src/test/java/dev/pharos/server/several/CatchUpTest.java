@@ -89,7 +89,7 @@ class CatchUpTest {
                 .extracting(event -> event.getKv().getModRevision())
                 .isEqualTo(LongStream.rangeClosed(begin, end).boxed().toList());
         watch.close();
-        assertThat(Renewal.through(away, lease)).isEqualTo(600);
+        assertThat(away.renew(lease)).isEqualTo(600);
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.Folders;
 import dev.pharos.server.chaos.ServerSettings;
+import dev.pharos.server.chaos.SingleLeaseRenewal;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** A member of a cluster: its directory, its ports, its process if there is one, and a connection to it. */
 final class ClusterProcessMember implements AutoCloseable {
@@ -251,6 +253,11 @@ final class ClusterProcessMember implements AutoCloseable {
                 .range(one("nothing").setSerializable(true).build())
                 .getHeader()
                 .getRevision();
+    }
+
+    /** Renews a lease once and returns its new TTL. */
+    long renew(long lease) {
+        return SingleLeaseRenewal.ask(connection.leaseStreams().withDeadlineAfter(30, TimeUnit.SECONDS), lease);
     }
 
     int hash(long revision) {

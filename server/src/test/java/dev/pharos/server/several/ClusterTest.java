@@ -112,7 +112,7 @@ class ClusterTest {
                             .setLease(id)
                             .build());
             for (ClusterProcessMember asked : cluster.members()) {
-                assertThat(Renewal.through(asked, id)).isEqualTo(600);
+                assertThat(asked.renew(id)).isEqualTo(600);
                 LeaseTimeToLiveResponse left = asked.connection()
                         .lease()
                         .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder()
@@ -127,8 +127,7 @@ class ClusterTest {
             var unused = revoking.connection()
                     .lease()
                     .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
-            cluster.members()
-                    .forEach(member -> assertThat(Renewal.through(member, id)).isZero());
+            cluster.members().forEach(member -> assertThat(member.renew(id)).isZero());
         }
     }
 

@@ -83,7 +83,7 @@ class MixedClusterTest {
             for (ClusterProcessMember reader : cluster.members()) {
                 assertThat(reader.get(key)).isEqualTo("value");
             }
-            assertThat(Renewal.through(writer, LeasedKeys.put(writer, "leased", 600)))
+            assertThat(writer.renew(LeasedKeys.put(writer, "leased", 600)))
                     .isEqualTo(600);
         }
         var first = cluster.members().get(0).members();

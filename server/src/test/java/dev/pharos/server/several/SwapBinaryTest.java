@@ -91,7 +91,7 @@ class SwapBinaryTest {
         member.swapTo(Program.PHAROS);
         assertHas(member, before);
         long lease = before.getKvs(before.getKvsCount() - 1).getLease();
-        assertThat(Renewal.through(member, lease)).isEqualTo(600);
+        assertThat(member.renew(lease)).isEqualTo(600);
         member.put("key0", "lost on the way back");
         member.process().kill9();
         assertThat(checksums(data.resolve("member.etcd"))).isEqualTo(files);
