@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * A server in its own process, which a test can end in any way at any time. A thread reads its output, so that the
  * process never blocks on writing it.
  */
-public final class TestServerProcess implements AutoCloseable {
+public final class TestServerProcess implements MemberProcess {
     private static final String READY = "ready to serve client requests";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration TIMEOUT_WITH_THREADS = Duration.ofSeconds(20);
@@ -137,6 +137,13 @@ public final class TestServerProcess implements AutoCloseable {
         return waitUntil(Integer.MAX_VALUE) && isReady;
     }
 
+    @Override
+    public void awaitReady() {
+        if (!becomesReady()) {
+            throw new AssertionError("the server did not start: " + describe());
+        }
+    }
+
     /** Waits until the server has logged this many lines or is ready. Returns false if it ends before that. */
     boolean says(int count) {
         return waitUntil(count);
@@ -197,6 +204,7 @@ public final class TestServerProcess implements AutoCloseable {
     }
 
     /** Kills the process and waits until it has ended. */
+    @Override
     public void kill9() {
         process.destroyForcibly();
         awaitEnd();
@@ -206,12 +214,13 @@ public final class TestServerProcess implements AutoCloseable {
      * Sends SIGTERM, as a supervisor does, and returns the exit code. {@code Process.destroy} would close the output
      * while the process still writes to it.
      */
+    @Override
     public int terminate() {
         signal("TERM");
         return awaitEnd();
     }
 
-    /** Waits until the process ends by itself, and returns its exit code. */
+    @Override
     public int awaitEnd() {
         try {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
@@ -245,10 +254,12 @@ public final class TestServerProcess implements AutoCloseable {
                 && tail().stream().anyMatch(line -> line.contains("\"level\":\"fatal\""));
     }
 
+    @Override
     public boolean isAlive() {
         return process.isAlive();
     }
 
+    @Override
     public long pid() {
         return process.pid();
     }
@@ -263,13 +274,14 @@ public final class TestServerProcess implements AutoCloseable {
     }
 
     /** Returns the latest lines of the output. */
+    @Override
     public List<String> tail() {
         synchronized (said) {
             return List.copyOf(said);
         }
     }
 
-    /** Returns the state and the latest output, for error messages. */
+    @Override
     public String describe() {
         String state = process.isAlive() ? "running" : "ended with " + process.exitValue();
         return "process " + process.pid() + " " + state + "; it said\n  " + String.join("\n  ", tail());

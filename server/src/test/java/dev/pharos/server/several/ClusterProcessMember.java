@@ -3,8 +3,10 @@ package dev.pharos.server.several;
 import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.Folders;
+import dev.pharos.server.chaos.MemberProcess;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.SingleLeaseRenewal;
+import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -103,7 +105,7 @@ final class ClusterProcessMember implements AutoCloseable {
         }
         connection.close();
         ServerSettings whole = how.withFlags("--name=" + name).withFlags(beginning.toArray(new String[0]));
-        process = program == Program.PHAROS ? new PharosProcess(whole) : new EtcdMemberProcess(whole);
+        process = program == Program.PHAROS ? TestServerProcess.launch(whole) : new EtcdMemberProcess(whole);
         isPaused = false;
         connection = connect();
     }
@@ -149,7 +151,7 @@ final class ClusterProcessMember implements AutoCloseable {
 
     /** Returns whether the output of the process contains this text. */
     boolean says(String text) {
-        return process.said().stream().anyMatch(line -> line.contains(text));
+        return process.tail().stream().anyMatch(line -> line.contains(text));
     }
 
     boolean isRunning() {

@@ -79,7 +79,7 @@ class DnsDiscoveryTest {
         members.subList(1, 3).forEach(member -> dns.add(SERVICE, "localhost", port(member)));
         left.launch("", "new");
         assertThat(left.process().awaitEnd()).isEqualTo(1);
-        assertThat(left.process().said())
+        assertThat(left.process().tail())
                 .anyMatch(line -> line.contains("discovery failed")
                         && line.contains("cannot find local etcd member \\\"a\\\" in SRV records"));
     }

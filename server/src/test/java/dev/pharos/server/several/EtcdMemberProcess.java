@@ -1,6 +1,7 @@
 package dev.pharos.server.several;
 
 import dev.pharos.server.blackbox.Connection;
+import dev.pharos.server.chaos.MemberProcess;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
@@ -74,13 +75,13 @@ final class EtcdMemberProcess implements MemberProcess {
     }
 
     @Override
-    public List<String> said() {
+    public List<String> tail() {
         return etcd.logText().lines().toList();
     }
 
     @Override
     public String describe() {
-        List<String> said = said();
+        List<String> said = tail();
         String state = process.isAlive() ? "running" : "ended with " + process.exitValue();
         return "etcd " + process.pid() + " " + state + "; it said\n  "
                 + String.join("\n  ", said.subList(Math.max(0, said.size() - 100), said.size()));

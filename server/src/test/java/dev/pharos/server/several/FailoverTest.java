@@ -141,7 +141,7 @@ class FailoverTest {
         ClusterProcessMember leader = cluster.leader();
         int exit = leader.process().terminate();
         assertThat(exit).as(leader.process()::describe).isEqualTo(143);
-        assertThat(leader.process().said()).anyMatch(line -> line.contains("leadership transfer finished"));
+        assertThat(leader.process().tail()).anyMatch(line -> line.contains("leadership transfer finished"));
         assertThat(cluster.leader()).isNotEqualTo(leader);
     }
 
@@ -150,7 +150,7 @@ class FailoverTest {
         ClusterProcessMember follower = cluster.follower();
         int exit = follower.process().terminate();
         assertThat(exit).as(follower.process()::describe).isEqualTo(143);
-        assertThat(follower.process().said()).anyMatch(line -> line.contains("skipped leadership transfer"));
+        assertThat(follower.process().tail()).anyMatch(line -> line.contains("skipped leadership transfer"));
     }
 
     /** The read is in the socket of the paused leader, which reads it before it can learn that it was replaced. */

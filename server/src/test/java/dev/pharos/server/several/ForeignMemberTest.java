@@ -41,7 +41,7 @@ class ForeignMemberTest {
     private void assertRefused(Program program) {
         ClusterProcessMember stranger = cluster.make(program);
         stranger.launch(stranger.name() + "=" + stranger.peerUrl() + ",other=" + ours.peerUrl(), "new");
-        Await.until("it is refused", () -> stranger.process().said().stream().anyMatch(line -> line.contains(REFUSED)));
+        Await.until("it is refused", () -> stranger.process().tail().stream().anyMatch(line -> line.contains(REFUSED)));
         assertThat(stranger.process().isAlive())
                 .as(stranger.process()::describe)
                 .isTrue();

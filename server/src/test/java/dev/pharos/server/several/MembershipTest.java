@@ -103,10 +103,10 @@ class MembershipTest {
 
         ProcessCluster.takeOut(old, id);
         assertThat(added.process().awaitEnd()).as(added.process()::describe).isZero();
-        assertThat(added.process().said()).anyMatch(line -> line.contains(REMOVED));
+        assertThat(added.process().tail()).anyMatch(line -> line.contains(REMOVED));
         added.launch();
         int unused = added.process().awaitEnd();
-        assertThat(added.process().said()).anyMatch(line -> line.contains(REMOVED));
+        assertThat(added.process().tail()).anyMatch(line -> line.contains(REMOVED));
         cluster.forget(added);
         assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> remove(old, id));
         assertRefused(EtcdError.MEMBER_NOT_FOUND, () -> promote(old, id));
@@ -245,12 +245,12 @@ class MembershipTest {
         lost.wipe();
         lost.launch(all, "new");
         assertThat(lost.process().awaitEnd()).isEqualTo(1);
-        assertThat(lost.process().said())
+        assertThat(lost.process().tail())
                 .anyMatch(line -> line.contains(Long.toHexString(former) + " has already been bootstrapped"));
 
         lost.launch(List.of(other, lost), "existing");
         assertThat(lost.process().awaitEnd()).isEqualTo(1);
-        assertThat(lost.process().said()).anyMatch(line -> line.contains("member count is unequal"));
+        assertThat(lost.process().tail()).anyMatch(line -> line.contains("member count is unequal"));
 
         ProcessCluster.takeOut(other, former);
         long id = cluster.announce(other, lost, Kind.VOTER).getMember().getID();

@@ -83,8 +83,7 @@ class MixedClusterTest {
             for (ClusterProcessMember reader : cluster.members()) {
                 assertThat(reader.get(key)).isEqualTo("value");
             }
-            assertThat(writer.renew(LeasedKeys.put(writer, "leased", 600)))
-                    .isEqualTo(600);
+            assertThat(writer.renew(LeasedKeys.put(writer, "leased", 600))).isEqualTo(600);
         }
         var first = cluster.members().get(0).members();
         cluster.members().forEach(member -> assertThat(member.members()).isEqualTo(first));
@@ -141,7 +140,7 @@ class MixedClusterTest {
         foundAlone(etcd);
         long unused = PutBurst.through(etcd, MORE_THAN_ETCD_KEEPS, 100);
         ClusterProcessMember ours = cluster.join(etcd, ours());
-        assertThat(ours.process().said()).anyMatch(line -> line.contains("applied snapshot"));
+        assertThat(ours.process().tail()).anyMatch(line -> line.contains("applied snapshot"));
         assertSharedWork();
     }
 
@@ -155,15 +154,15 @@ class MixedClusterTest {
         long unused = PutBurst.through(first, 300, 100);
         ClusterProcessMember late = cluster.join(first, etcd());
         assertSharedWork();
-        assertThat(first.process().said()).anyMatch(line -> line.contains("sent database snapshot"));
-        assertThat(late.process().said()).anyMatch(line -> line.contains("snapshot"));
+        assertThat(first.process().tail()).anyMatch(line -> line.contains("sent database snapshot"));
+        assertThat(late.process().tail()).anyMatch(line -> line.contains("snapshot"));
 
         away.process().kill9();
         long more = PutBurst.through(first, 300, 100);
         away.restart();
         assertThat(more).isPositive();
         assertSharedWork();
-        assertThat(first.process().said().stream().filter(line -> line.contains("sent database snapshot")))
+        assertThat(first.process().tail().stream().filter(line -> line.contains("sent database snapshot")))
                 .hasSizeGreaterThanOrEqualTo(2);
     }
 

@@ -112,7 +112,7 @@ class MixedDowngradeTest {
         ours.restart();
         Await.until(
                 "a snapshot is installed",
-                () -> ours.process().said().stream().anyMatch(line -> line.contains("applied snapshot")));
+                () -> ours.process().tail().stream().anyMatch(line -> line.contains("applied snapshot")));
         awaitVersion("3.5.0", DOWN);
         cluster.assertEqual();
     }

@@ -1,9 +1,9 @@
-package dev.pharos.server.several;
+package dev.pharos.server.chaos;
 
 import java.util.List;
 
 /** The process of a member, either Pharos or a real etcd. */
-interface MemberProcess extends AutoCloseable {
+public interface MemberProcess extends AutoCloseable {
     /** Waits until the process serves requests. Fails if it ends before that. */
     void awaitReady();
 
@@ -20,7 +20,7 @@ interface MemberProcess extends AutoCloseable {
     int awaitEnd();
 
     /** Returns at least the latest lines of the output. */
-    List<String> said();
+    List<String> tail();
 
     /** Returns the state of the process, for error messages. */
     String describe();
