@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class KillTest {
                 life.finish();
             }
             done += cycles;
-            Folders.delete(place);
+            DurableDirectories.remove(place);
             report(era, statistics);
         }
         assertThat(statistics.of("cycles")).isEqualTo(CYCLES);

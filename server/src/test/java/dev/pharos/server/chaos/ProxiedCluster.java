@@ -1,5 +1,6 @@
 package dev.pharos.server.chaos;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.chaos.network.ProxyNetwork;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
@@ -95,11 +96,7 @@ final class ProxiedCluster implements AutoCloseable {
         if (!everybody.contains(member)) {
             everybody.add(member);
         }
-        try {
-            Folders.delete(member.setting().dataDir());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        DurableDirectories.remove(member.setting().dataDir());
         member.launch(founding(member, initialCluster(everybody), "existing"));
         if (!members.contains(member)) {
             members.add(member);

@@ -328,10 +328,6 @@ public final class TestServerProcess implements MemberProcess {
             process.destroyForcibly();
             awaitEnd();
         }
-        try {
-            Folders.delete(setting.scratch());
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
+        DurableDirectories.remove(setting.scratch());
     }
 }

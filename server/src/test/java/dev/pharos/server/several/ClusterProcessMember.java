@@ -1,8 +1,8 @@
 package dev.pharos.server.several;
 
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.blackbox.Connection;
-import dev.pharos.server.chaos.Folders;
 import dev.pharos.server.chaos.MemberProcess;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.SingleLeaseRenewal;
@@ -138,7 +138,7 @@ final class ClusterProcessMember implements AutoCloseable {
     /** Deletes all data, as if the member had a new disk. */
     void wipe() {
         try {
-            Folders.delete(setting.folder());
+            DurableDirectories.remove(setting.folder());
             Files.createDirectories(setting.folder());
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
