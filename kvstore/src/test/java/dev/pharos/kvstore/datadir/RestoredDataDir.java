@@ -111,12 +111,6 @@ public final class RestoredDataDir {
         return this;
     }
 
-    RecoveredLog recovered() {
-        try (MemberStorage storage = open()) {
-            return storage.recover();
-        }
-    }
-
     private MemberStorage open() {
         return MemberStorage.inFolder(root.resolve("member"), SMALL, Runnable::run);
     }
@@ -131,9 +125,5 @@ public final class RestoredDataDir {
             entries.add(new Entry(EntryType.CHANGE, 1, entries.size() + 1, data));
         }
         return entries;
-    }
-
-    boolean hasStore() {
-        return Files.exists(dir().store());
     }
 }

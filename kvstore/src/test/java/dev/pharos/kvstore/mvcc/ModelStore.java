@@ -249,10 +249,6 @@ final class ModelStore {
         return new KeyValueHash((int) crc.getValue(), at, compactRevision);
     }
 
-    List<Event> history(long from) {
-        return events.stream().filter(event -> event.revision() >= from).toList();
-    }
-
     List<Bytes> keys() {
         Set<Bytes> keys = new HashSet<>();
         events.forEach(event -> keys.add(event.key()));

@@ -64,10 +64,6 @@ final class SimMachine implements StateMachine<MapOutput<Integer, Long>> {
         return applied;
     }
 
-    long chain() {
-        return chain;
-    }
-
     @Override
     public AppliedState recovered() {
         State state = keepsFiles ? disk.flushed : State.EMPTY;

@@ -6,7 +6,6 @@ import dev.pharos.testkit.linearizability.LinearizabilityChecker;
 import dev.pharos.testkit.linearizability.LinearizabilityResult;
 import dev.pharos.testkit.linearizability.SearchBudget;
 import dev.pharos.testkit.linearizability.models.MapInput;
-import dev.pharos.testkit.linearizability.models.MapInput.Get;
 import dev.pharos.testkit.linearizability.models.MapModel;
 import dev.pharos.testkit.linearizability.models.MapOutput;
 import dev.pharos.testkit.linearizability.models.MapOutput.Observed;
@@ -121,11 +120,5 @@ final class HistoryVerification {
                 }
             }
         }
-    }
-
-    long reads() {
-        return operations.stream()
-                .filter(operation -> operation.input() instanceof Get)
-                .count();
     }
 }

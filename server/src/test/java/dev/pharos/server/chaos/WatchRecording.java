@@ -111,10 +111,6 @@ final class WatchRecording implements StreamObserver<WatchResponse> {
         return !responses.isEmpty();
     }
 
-    synchronized long reached() {
-        return reached;
-    }
-
     /** Returns a request for a watch that continues where this one stopped. */
     synchronized WatchCreateRequest resumed() {
         return isCreated() ? request.toBuilder().setStartRevision(reached + 1).build() : request;

@@ -53,10 +53,6 @@ final class ClusterProcessMember implements AutoCloseable {
         return name;
     }
 
-    Program program() {
-        return program;
-    }
-
     String peerUrl() {
         return setting.peerUrl();
     }

@@ -101,7 +101,7 @@ final class SimContent {
         return sectors;
     }
 
-    boolean hasNewSize() {
+    private boolean hasNewSize() {
         return size != durableSize;
     }
 

@@ -134,11 +134,6 @@ public final class SimDisk implements Disk {
         return content(file).dirtySectors();
     }
 
-    /** Returns whether the size of a file may be lost. */
-    public boolean hasNewSize(String file) {
-        return content(file).hasNewSize();
-    }
-
     /** Returns how many directory operations may be lost. */
     public int pendingDirectoryOperations() {
         return directory.pendingOperations();

@@ -27,8 +27,4 @@ final class ElectionSafety {
                     "one vote a term", voter + " voted for " + other + " and " + candidate + " in term " + term);
         }
     }
-
-    int elections() {
-        return leaders.size();
-    }
 }

@@ -90,10 +90,6 @@ public final class GroupWatch {
         machines.restored(member, at, membership);
     }
 
-    public int elections() {
-        return elections.elections();
-    }
-
     public long entriesCompared() {
         return logs.compared();
     }
