@@ -2,6 +2,7 @@ package dev.pharos.server.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ class ClusterChaosTest {
                 try (ClusterFaultRun era = new ClusterFaultRun(place, seed, statistics)) {
                     era.run(Campaigns.isRunning() && seed % 4 == 0 ? 5 : 3, MAX_ROUNDS, until);
                 }
-                Folders.delete(place);
+                DurableDirectories.remove(place);
             }
         } finally {
             System.out.println("cluster under fire, from seed " + SEED + "\n" + statistics);
