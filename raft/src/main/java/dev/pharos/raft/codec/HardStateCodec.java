@@ -8,6 +8,9 @@ public final class HardStateCodec {
     private static final int VOTE = 2;
     private static final int COMMIT = 3;
 
+    /** Only an entry has this field. In the log, a damaged record type can make an entry look like a hard state. */
+    private static final int ENTRY_DATA = 4;
+
     private HardStateCodec() {}
 
     public static int size(HardState state) {
@@ -31,6 +34,7 @@ public final class HardStateCodec {
                 case TERM -> term = in.uint64();
                 case VOTE -> vote = in.uint64();
                 case COMMIT -> commit = in.uint64();
+                case ENTRY_DATA -> throw new MalformedRecordException("a hard state has the data of an entry");
                 default -> in.skip();
             }
         }

@@ -17,6 +17,7 @@ final class WalSummary implements RecordVisitor {
     private final SegmentChain chain;
     private final List<EntryId> markers = new ArrayList<>();
     private HardState hardState = HardState.INITIAL;
+    private long lastIndex;
     private @Nullable LogIdentity identity;
 
     WalSummary(List<SegmentName> segments) {
@@ -52,6 +53,22 @@ final class WalSummary implements RecordVisitor {
             throw new MalformedRecordException(
                     "entry " + entry.id() + " comes after " + hardState.commit() + " is committed");
         }
+        if (isMistakenHardState(entry)) {
+            throw new MalformedRecordException(
+                    "entry " + entry.id() + " replaces an entry, but looks like a hard state whose type is damaged");
+        }
+        lastIndex = entry.index();
+    }
+
+    /**
+     * A hard state of term 1 or 2 also decodes as a membership change without data at its commit index. As an entry, it
+     * would replace the committed entry and truncate the log after it.
+     */
+    private boolean isMistakenHardState(Entry entry) {
+        return entry.changesMembership()
+                && entry.data().isEmpty()
+                && entry.type().number() >= hardState.term()
+                && entry.index() <= lastIndex;
     }
 
     @Override
@@ -60,6 +77,7 @@ final class WalSummary implements RecordVisitor {
             throw new MalformedRecordException("a snapshot marker at the impossible position " + marker.at());
         }
         markers.add(marker.at());
+        lastIndex = Math.max(lastIndex, marker.at().index());
         chain.marked(marker.at().index(), segment.sequence());
     }
 

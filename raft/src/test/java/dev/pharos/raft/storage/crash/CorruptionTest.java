@@ -2,10 +2,15 @@ package dev.pharos.raft.storage.crash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryType;
+import dev.pharos.raft.model.HardState;
+import dev.pharos.raft.model.Payload;
 import dev.pharos.raft.simulation.disk.SimDisk;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.storage.disk.DiskFile;
 import dev.pharos.raft.storage.disk.StorageException;
+import dev.pharos.raft.storage.wal.WalWrite;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -13,7 +18,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +26,6 @@ import org.junit.jupiter.api.Test;
  * the position, nothing relevant was damaged, or the damage looks exactly like a torn write at the end, which can only
  * be truncated.
  */
-@Tag("long")
 class CorruptionTest {
     private enum Outcome {
         DETECTED,
@@ -30,23 +33,59 @@ class CorruptionTest {
         CUT
     }
 
-    private final Workload workload = new Workload(Workload::rottenLife);
+    private Workload workload;
     private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
     private List<String> segments = List.of();
     private List<LogState> prefixes = List.of();
 
-    @BeforeEach
-    void live() {
+    private void live(Workload.Script script) {
+        workload = new Workload(script);
         assertThat(workload.run()).isTrue();
         segments = workload.log.list().stream()
                 .filter(file -> file.endsWith(".wal"))
                 .toList();
-        assertThat(segments).hasSizeGreaterThan(1);
         prefixes = workload.member().orElseThrow().allStates();
     }
 
+    private void liveInSeveralSegments() {
+        live(Workload::rottenLife);
+        assertThat(segments).hasSizeGreaterThan(1);
+    }
+
+    /**
+     * The checksum doesn't cover the type of a record. The first terms are the hard case, because a hard state has its
+     * term where an entry has its type.
+     */
     @Test
+    void a_record_with_another_type_is_detected_or_harmless() {
+        live(young -> {
+            ScriptedMember member = young.create();
+            member.append(new HardState(1, 0, 3), 1, 10, 10, 10);
+            member.append(new HardState(2, 2, 3), 4, 0, 30);
+            member.hardState(2, 2, 4);
+            Entry change = new Entry(EntryType.CHANGE_V2, 2, 6, Payload.utf8("change"));
+            member.persist(WalWrite.of(new HardState(2, 2, 5), List.of(change)));
+            member.close();
+        });
+        String segment = segments.get(0);
+        ByteBuffer log = ByteBuffer.wrap(workload.log.bytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
+        for (int record = 0; log.getInt(record) != 0; record += 8 + log.getInt(record) + 7 & ~7) {
+            int typeAt = record + 9;
+            for (int bit = 0; bit < 8; bit++) {
+                int mask = 1 << bit;
+                checkDamage(segment, bytes -> {
+                    bytes[typeAt] ^= (byte) mask;
+                    return bytes;
+                });
+            }
+        }
+        assertThat(outcomes).containsKey(Outcome.DETECTED).doesNotContainKey(Outcome.CUT);
+    }
+
+    @Test
+    @Tag("long")
     void flipped_bits_are_detected_or_harmless_or_look_like_a_torn_tail() {
+        liveInSeveralSegments();
         for (String segment : segments) {
             long bits = workload.log.bytes(segment).length * 8L;
             for (long bit = 0; bit < bits; bit += 3) {
@@ -63,7 +102,9 @@ class CorruptionTest {
     }
 
     @Test
+    @Tag("long")
     void zeroed_ranges_are_detected_or_harmless_or_look_like_a_torn_tail() {
+        liveInSeveralSegments();
         for (String segment : segments) {
             int size = workload.log.bytes(segment).length;
             for (int length : new int[] {1, 8, 100, 512, 2048}) {
@@ -81,7 +122,9 @@ class CorruptionTest {
     }
 
     @Test
+    @Tag("long")
     void files_cut_short_are_detected_or_harmless_or_look_like_a_torn_tail() {
+        liveInSeveralSegments();
         for (String segment : segments) {
             for (int size = workload.log.bytes(segment).length - 1; size >= 0; size -= 3) {
                 int length = size;
