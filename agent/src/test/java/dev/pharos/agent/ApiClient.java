@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import dev.pharos.testkit.port.FreePort;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,11 +44,11 @@ record ApiClient(int port, String base, List<String> headers) {
     }
 
     static ApiClient consul() {
-        return new ApiClient(TestAgent.freePort(), "/v1/", List.of("Accept", "*/*"));
+        return new ApiClient(FreePort.next(), "/v1/", List.of("Accept", "*/*"));
     }
 
     static ApiClient eureka() {
-        return new ApiClient(TestAgent.freePort(), "/eureka/", List.of("Accept", "application/json"));
+        return new ApiClient(FreePort.next(), "/eureka/", List.of("Accept", "application/json"));
     }
 
     static String eurekaInstance(String app, String id, String address, String more) {

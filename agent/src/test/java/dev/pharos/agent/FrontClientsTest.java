@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,7 +119,7 @@ final class FrontClientsTest {
 
     @Test
     void prometheus_with_both_kinds_of_discovery() throws Exception {
-        ApiClient prometheus = new ApiClient(TestAgent.freePort(), "/api/v1/", CONSUL.headers());
+        ApiClient prometheus = new ApiClient(FreePort.next(), "/api/v1/", CONSUL.headers());
         Files.writeString(folder.resolve("prometheus.yml"), """
                 scrape_configs:
                   - job_name: consul
@@ -141,7 +142,7 @@ final class FrontClientsTest {
 
     @Test
     void traefik_follows_a_route_in_a_tag() throws Exception {
-        ApiClient traefik = new ApiClient(TestAgent.freePort(), "/", CONSUL.headers());
+        ApiClient traefik = new ApiClient(FreePort.next(), "/", CONSUL.headers());
         launch(
                 "traefik",
                 "--entrypoints.web.address=" + traefik.address(),

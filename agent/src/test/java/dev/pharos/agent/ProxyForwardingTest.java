@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import dev.pharos.agent.RawClient.WatchStream;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.RetryPolicy;
@@ -51,14 +52,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that the agent passes on, and the commands that replace etcd's proxies. */
 @Timeout(240)
-@Tag("long")
 final class ProxyForwardingTest {
     @TempDir
     Path folder;
@@ -251,8 +250,8 @@ final class ProxyForwardingTest {
                         + " --grpc-keepalive-timeout=20s --tls-min-version=TLS1.2 --tls-max-version="
                         + " --experimental-serializable-ordering --experimental-leasing-prefix= --metrics-addr="
                         + " --max-concurrent-streams=4294967295 --data-dir=" + folder.resolve("proxy");
-        String one = "127.0.0.1:" + TestAgent.freePort();
-        String two = "127.0.0.1:" + TestAgent.freePort();
+        String one = "127.0.0.1:" + FreePort.next();
+        String two = "127.0.0.1:" + FreePort.next();
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"));
                 AgentLifecycle running = new AgentLifecycle();
                 RawClient local = RawClient.connect(one)) {
@@ -269,7 +268,7 @@ final class ProxyForwardingTest {
 
     @Test
     void the_gateway_skips_members_that_are_down_and_closes_with_its_member() throws Exception {
-        String address = "127.0.0.1:" + TestAgent.freePort();
+        String address = "127.0.0.1:" + FreePort.next();
         try (LocalCluster cluster = LocalCluster.start(folder);
                 AgentLifecycle running = new AgentLifecycle();
                 RawClient local = RawClient.connect(address)) {
@@ -291,7 +290,7 @@ final class ProxyForwardingTest {
 
     @Test
     void an_agent_that_would_forward_to_itself_does_not_start() {
-        int port = TestAgent.freePort();
+        int port = FreePort.next();
 
         assertThatThrownBy(() -> start("grpc-proxy start --listen-addr=" + port + " --endpoints=localhost:" + port))
                 .hasMessageStartingWith("the agent would forward to itself");

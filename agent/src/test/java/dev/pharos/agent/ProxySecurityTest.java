@@ -10,6 +10,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.internal.tls.CertificateAuthority;
 import dev.pharos.wire.internal.tls.PemFiles.Identity;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveRequest;
@@ -187,7 +188,7 @@ final class ProxySecurityTest {
         ApiClient consul = ApiClient.consul();
         issue("member");
         issue("root");
-        String url = "https://127.0.0.1:" + TestAgent.freePort();
+        String url = "https://127.0.0.1:" + FreePort.next();
         try (LocalCluster cluster = LocalCluster.start(
                         folder.resolve("data"),
                         "--bcrypt-cost=4",

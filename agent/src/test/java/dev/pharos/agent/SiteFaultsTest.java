@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * checkpoint is complete, its copy must equal the source at that revision.
  */
 @Timeout(900)
-@Tag("nightly")
+@Tag("long")
 @Tag("campaign")
 final class SiteFaultsTest {
     private static final String PREFIX = "config/";
@@ -73,7 +74,8 @@ final class SiteFaultsTest {
     }
 
     @Test
-    void every_copy_equals_its_source_at_a_known_revision(@TempDir Path folder) throws Exception {
+    void every_copy_equals_its_source_at_a_known_revision(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
         try (TestSite a = startSite(folder, "a", 3);
                 TestSite b = startSite(folder, "b", 1);
                 TestSite c = startSite(folder, "c", 1)) {
@@ -86,6 +88,9 @@ final class SiteFaultsTest {
                 }
                 for (Line line : lines) {
                     checkHistory(line);
+                    assertThat(line.agents())
+                            .as("the agents, whose logs are in %s", folder)
+                            .allMatch(Process::isAlive);
                 }
             } catch (AssertionError failure) {
                 throw new AssertionError("with -Dpharos.seed=" + seed, failure);

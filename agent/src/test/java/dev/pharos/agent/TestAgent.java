@@ -4,12 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -43,20 +41,7 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
 
     static TestAgent in(Path folder) throws IOException {
         Files.createDirectories(folder.resolve("services.d"));
-        return new TestAgent(folder, freePort(), freePort(), freePort());
-    }
-
-    /** Below the ports of outgoing connections, and apart from those of the test servers. */
-    static int freePort() {
-        while (true) {
-            InetSocketAddress address = loopback(ThreadLocalRandom.current().nextInt(11_000, 15_000));
-            try (ServerSocket tcp = new ServerSocket(address.getPort(), 1, address.getAddress());
-                    DatagramSocket udp = new DatagramSocket(address)) {
-                return Math.min(tcp.getLocalPort(), udp.getLocalPort());
-            } catch (IOException inUse) {
-                // Try another one.
-            }
-        }
+        return new TestAgent(folder, FreePort.nextWithUdp(), FreePort.next(), FreePort.next());
     }
 
     static InetSocketAddress loopback(int port) {
@@ -177,8 +162,8 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
                         "-dns-port=" + dnsPort,
                         "-http-port=" + httpPort,
                         "-grpc-port=-1",
-                        "-server-port=" + freePort(),
-                        "-serf-lan-port=" + freePort(),
+                        "-server-port=" + FreePort.next(),
+                        "-serf-lan-port=" + FreePort.nextWithUdp(),
                         "-serf-wan-port=-1",
                         "-hcl=disable_update_check=true")
                 .redirectErrorStream(true)

@@ -2,6 +2,7 @@ package dev.pharos.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.proxy.ServerProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,8 +47,8 @@ record TestProxy(int port, int metricsPort, AgentLifecycle parts) implements Aut
     }
 
     static TestProxy start(String endpoints, String... flags) {
-        int port = TestAgent.freePort();
-        int metricsPort = TestAgent.freePort();
+        int port = FreePort.next();
+        int metricsPort = FreePort.next();
         List<String> arguments = new ArrayList<>(List.of("--endpoints=" + endpoints, "--metrics-addr=" + metricsPort));
         arguments.addAll(List.of(flags));
         AgentOptions options = AgentCommand.parse(arguments).getCommand();

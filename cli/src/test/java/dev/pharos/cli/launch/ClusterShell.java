@@ -8,12 +8,11 @@ import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.cli.runtime.ProcessContext;
 import dev.pharos.client.Client;
 import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.port.FreePort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +39,10 @@ import java.util.stream.Stream;
 final class ClusterShell implements AutoCloseable {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    /** Each member takes two consecutive ports. */
+    private static final int PORTS = 12;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Path root;
@@ -51,7 +53,7 @@ final class ClusterShell implements AutoCloseable {
         this.root = root;
         environment.put("PHAROS_COMMAND", root.resolve("bin/pharos").toString());
         environment.put("PHAROS_CLUSTER_DIR", cluster().toString());
-        environment.put("PHAROS_CLUSTER_PORT", Integer.toString(freeBase()));
+        environment.put("PHAROS_CLUSTER_PORT", Integer.toString(FreePort.consecutive(PORTS)));
         environment.put("ETCDCTL_API", "3");
         environment.put("HOME", root.toString());
     }
@@ -74,24 +76,6 @@ final class ClusterShell implements AutoCloseable {
 
     private static String exec(List<String> words) {
         return "MALLOC_ARENA_MAX=2 exec '" + String.join("' '", words) + "' \"$@\"";
-    }
-
-    /** Returns the first port of a range that is probably free, below the ephemeral ports of the system. */
-    private static int freeBase() {
-        while (true) {
-            int base = ThreadLocalRandom.current().nextInt(7_000, 15_000) * 2;
-            if (isFree(base) && isFree(base + 1)) {
-                return base;
-            }
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
     }
 
     Path root() {
