@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ClientTestBase;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import dev.pharos.wire.error.EtcdError;
@@ -146,11 +147,15 @@ final class KvTest extends ClientTestBase {
 
     @Test
     void futures_complete_on_callback_threads() {
-        String thread = kv.async()
-                .put("a", "1")
-                .thenApply(done -> Thread.currentThread().getName())
-                .join();
-        assertThat(thread).doesNotStartWith("pharos-client");
+        // If the answer arrives first, the test's own thread runs the function.
+        Await.until("a callback thread completes a future", () -> {
+            String thread = kv.async()
+                    .put("a", "1")
+                    .thenApply(done -> Thread.currentThread().getName())
+                    .join();
+            assertThat(thread).doesNotStartWith("pharos-client");
+            return thread.startsWith("pharos-callback");
+        });
     }
 
     @Test

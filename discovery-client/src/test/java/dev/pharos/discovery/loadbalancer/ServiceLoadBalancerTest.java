@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -201,10 +200,12 @@ final class ServiceLoadBalancerTest {
     void only_the_first_outcome_of_a_pick_counts() {
         snapshot = TestInstances.snapshot(A, B);
         ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults());
-        Optional<PickedInstance> pick = balancer.pick();
-        pick.orElseThrow().failed();
-        pick.orElseThrow().close();
-        pick.orElseThrow().failed();
-        assertThat(balancer.pick()).isPresent();
+        PickedInstance pick = balancer.pick().orElseThrow();
+
+        for (int i = 0; i < 100; i++) {
+            pick.failed();
+        }
+
+        assertThat(shares(balancer, LoadBalancingStrategy.roundRobin())).containsOnlyKeys("a", "b");
     }
 }

@@ -42,8 +42,9 @@ final class StoreExportTest {
                 for (long revision = 40; revision <= store.revision(); revision++) {
                     assertThat(copy.view().range(EVERYTHING.at(revision)))
                             .isEqualTo(store.view().range(EVERYTHING.at(revision)));
-                    assertThat(copy.hash().hashKv(revision).hash())
-                            .isEqualTo(revision == 40 ? copy.hash().hashKv(40).hash() : hash(store, revision));
+                    if (revision > 40) {
+                        assertThat(copy.hash().hashKv(revision).hash()).isEqualTo(hash(store, revision));
+                    }
                 }
                 Await.until(() -> copy.logicalBytes() == store.logicalBytes());
                 assertThat(copy.read(41, 1000, 1 << 20).events())

@@ -2,6 +2,7 @@ package dev.pharos.server.network;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -53,7 +54,7 @@ public final class RawConnection implements AutoCloseable {
         while (read.indexOf(end, read.length() - end.length()) < 0) {
             int next = in.read();
             if (next < 0) {
-                break;
+                throw new EOFException("the connection ended before \"" + end + "\", after: " + read);
             }
             read.append((char) next);
         }
