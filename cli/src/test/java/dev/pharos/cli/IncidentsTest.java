@@ -25,7 +25,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -125,8 +127,13 @@ final class IncidentsTest {
 
     private JsonObject awaitProblem(String alert, String code) throws Exception {
         Await.until(alert + " fires", () -> prometheus.firing().contains(alert));
-        Await.until("the doctor finds " + code, () -> site.problems().containsKey(code));
-        return site.problems().get(code);
+        // A measurement near its threshold can make a problem disappear again, so the doctor is not asked twice.
+        Map<String, JsonObject> problems = new HashMap<>();
+        Await.until("the doctor finds " + code, () -> {
+            problems.putAll(site.problems());
+            return problems.containsKey(code);
+        });
+        return problems.get(code);
     }
 
     private void awaitEnd(String alert) throws IOException {
@@ -197,7 +204,9 @@ final class IncidentsTest {
 
         assertThat(awaitProblem("PharosDiskSlow", "disk-slow").get("title").getAsString())
                 .containsPattern("takes \\d+ ms");
-        assertThat(site.run("doctor").out()).containsOnlyOnce(" move-leader ");
+        Await.until(
+                "the doctor suggests another leader, once",
+                () -> site.run("doctor").out().split(" move-leader ", -1).length == 2);
 
         Failpoint.WAL_BEFORE_SYNC.disable();
         awaitEnd("PharosDiskSlow");

@@ -3,11 +3,11 @@ package dev.pharos.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.samples.demo.Demo;
+import dev.pharos.testkit.jvm.TestJvm;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,9 +22,6 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs({OS.LINUX, OS.MAC})
 @Tag("nightly")
 final class DemoTest {
-    private static final String JAVA =
-            Path.of(System.getProperty("java.home"), "bin", "java").toString();
-
     @Test
     void no_call_fails_while_members_and_instances_die() throws IOException, InterruptedException {
         Process demo = demo("--plain", "--rounds", "1");
@@ -89,8 +86,9 @@ final class DemoTest {
     }
 
     private static Process demo(String... arguments) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of(JAVA, "-cp", System.getProperty("java.class.path"), Demo.class.getName()));
+        List<String> command = new ArrayList<>(List.of(TestJvm.JAVA));
+        command.addAll(TestJvm.NO_WARNINGS);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Demo.class.getName()));
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }

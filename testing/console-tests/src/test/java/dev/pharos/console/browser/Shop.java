@@ -30,7 +30,11 @@ final class Shop implements AutoCloseable {
     private final List<Session> sessions = new ArrayList<>();
 
     Shop(String... endpoints) {
-        this.client = Client.connect(endpoints);
+        this(Client.connect(endpoints));
+    }
+
+    Shop(Client client) {
+        this.client = client;
         this.discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
     }
 

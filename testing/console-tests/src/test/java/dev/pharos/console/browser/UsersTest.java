@@ -3,6 +3,8 @@ package dev.pharos.console.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
+import dev.pharos.client.kv.Put;
 import dev.pharos.client.rpc.AuthRpc;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.tls.TestCertificate;
@@ -28,7 +30,9 @@ class UsersTest {
     void root_sets_up_a_user_who_then_sees_what_its_one_role_allows(@TempDir Path folder) throws Exception {
         try (Browser browser = Browser.start();
                 LocalCluster cluster = LocalCluster.start(folder);
-                Shop shop = new Shop(cluster.endpoint()).stock()) {
+                Shop shop = new Shop(connectAsRoot(cluster)).stock()) {
+            long lease = shop.client.leases().keepAlive(Shop.TTL).id();
+            shop.client.kv().put(Put.of("config/orders/features", "wish-list").withLease(lease));
             enableAuth(shop.client);
             browser.open(cluster.clientUrl(), "access");
             browser.logIn("root", "wrong");
@@ -53,6 +57,14 @@ class UsersTest {
             visitAllPagesAsAda(browser, cluster.clientUrl());
             assertThat(browser.errors()).isEmpty();
         }
+    }
+
+    /** An anonymous client could not renew its leases once authentication is enabled, so its instances would expire. */
+    private static Client connectAsRoot(LocalCluster cluster) {
+        return Client.builder()
+                .endpoints(List.of(cluster.endpoint()))
+                .credentials(new Credentials.UserPassword("root", "secret"))
+                .build();
     }
 
     private static void enableAuth(Client client) {
@@ -113,8 +125,9 @@ class UsersTest {
         browser.click("Locks and elections");
         browser.awaitText("Nobody holds a lock");
         browser.click("Leases");
-        browser.awaitText("discovery/orders/instances/");
-        assertThat(browser.text()).doesNotContain("payments", "locks/");
+        // The instances of all services share one lease, which Ada can't see because it has keys of other services.
+        browser.awaitText("config/orders/features");
+        assertThat(browser.text()).doesNotContain("discovery/", "locks/");
         browser.click("HAProxy");
         browser.awaitText("No proxy publishes");
         browser.click("Access");
