@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Starts this build on the data directories of earlier ones, which are in {@code data-dirs}. When you raise {@link
- * DataDir#FORMAT}, add one, as {@code docs/internals/releasing.md} says.
+ * Starts this build on the data directories of earlier builds and of etcd, which are in {@code data-dirs}. When you
+ * raise {@link DataDir#FORMAT}, add one, as {@code docs/internals/releasing.md} says.
  */
 @Timeout(60)
 final class DataFormatTest {
@@ -40,9 +40,9 @@ final class DataFormatTest {
         return IntStream.rangeClosed(1, DataDir.FORMAT);
     }
 
-    private void unpack(int format) throws IOException {
+    private void unpack(String name) throws IOException {
         try (ZipInputStream zip =
-                new ZipInputStream(getClass().getResourceAsStream("/data-dirs/format-" + format + "-killed.zip"))) {
+                new ZipInputStream(getClass().getResourceAsStream("/data-dirs/" + name + "-killed.zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (!entry.isDirectory()) {
                     Files.createDirectories(folder.resolve(entry.getName()).getParent());
@@ -66,7 +66,7 @@ final class DataFormatTest {
     @ParameterizedTest
     @MethodSource("formats")
     void a_killed_member_of_each_format_has_its_history_leases_and_users(int format) throws Exception {
-        unpack(format);
+        unpack("format-" + format);
         try (LocalCluster cluster = LocalCluster.start(folder)) {
             String login = post(cluster, "/v3/auth/authenticate", "", "{\"name\":\"root\",\"password\":\"secret\"}");
             String token =
@@ -78,9 +78,20 @@ final class DataFormatTest {
         assertThat(folder.resolve("member/format")).hasContent(Integer.toString(DataDir.FORMAT));
     }
 
+    /** The hash and the revision are those that etcd 3.4.23 reported just before it was killed. */
+    @Test
+    void a_killed_etcd_is_taken_over_with_its_history_and_leases() throws Exception {
+        unpack("etcd-3.4");
+        try (LocalCluster cluster = LocalCluster.start(folder)) {
+            assertThat(post(cluster, "/v3/maintenance/hashkv", "", "{}"))
+                    .contains("\"hash\":480408497", "\"revision\":\"12\"");
+            assertThat(post(cluster, "/v3/lease/leases", "", "{}")).containsOnlyOnce("\"ID\"");
+        }
+    }
+
     @Test
     void a_newer_format_is_refused_before_anything_is_changed() throws Exception {
-        unpack(1);
+        unpack("format-1");
         Files.writeString(folder.resolve("member/format"), DataDir.FORMAT + 1 + "\n");
         Map<Path, FileTime> before = times();
         assertThatThrownBy(() -> LocalCluster.start(folder))

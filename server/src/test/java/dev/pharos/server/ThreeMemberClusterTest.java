@@ -9,6 +9,8 @@ import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("core")
 class ThreeMemberClusterTest {
     @TempDir
     private Path home;
@@ -52,6 +54,32 @@ class ThreeMemberClusterTest {
                 assertThat(client.value("a")).isEqualTo("1");
             }
             assertThatThrownBy(oldLeader::server).isInstanceOf(IllegalStateException.class);
+        }
+    }
+
+    /** A member that found a leader when it started takes the leases over in another way than a founder does. */
+    @Test
+    void a_lease_expires_under_a_leader_that_joined_a_running_cluster() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home, 3, "--heartbeat-interval=50", "--election-timeout=500")) {
+            LocalServer founder = cluster.leader();
+            for (LocalServer follower : cluster.followers()) {
+                follower.stop();
+                follower.start();
+            }
+            try (LocalClusterClient client = new LocalClusterClient(founder)) {
+                client.lease()
+                        .leaseGrant(LeaseGrantRequest.newBuilder()
+                                .setID(7)
+                                .setTTL(3)
+                                .build());
+                client.kv().put(put("leased", "1", 7));
+            }
+
+            founder.stop();
+
+            try (LocalClusterClient client = new LocalClusterClient(cluster.leader())) {
+                Await.until("the lease expires", () -> client.get("leased").getCount() == 0);
+            }
         }
     }
 
