@@ -79,10 +79,12 @@
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
     </test.jvm>
     <!-- The number of JVMs that run the test classes of a module. Each one spends seconds on loading classes.
-         The long and nightly tests get a third one, because they mostly wait for processes and expiring leases. -->
+         The slower tiers get a third one, because their tests often wait. A few modules fix their own number. -->
     <test.forks>2</test.forks>
     <test.records>${maven.multiModuleProjectDirectory}/target/test-records</test.records>
+    <pharos.campaign />
     <maven.test.skip>false</maven.test.skip>
+    <skipTests>false</skipTests>
 
     <!-- Libraries -->
     <jspecify.version>1.0.1</jspecify.version>
@@ -373,6 +375,7 @@
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
               <pharos.tests>${tests}</pharos.tests>
+              <pharos.campaign>${pharos.campaign}</pharos.campaign>
               <pharos.test.records>${test.records}</pharos.test.records>
             </systemPropertyVariables>
           </configuration>
@@ -473,6 +476,7 @@
                 <requireMavenVersion>
                   <version>[3.8,)</version>
                 </requireMavenVersion>
+                <requireProfileIdsExist />
                 <banDuplicatePomDependencyVersions />
                 <requireUpperBoundDeps>
                   <!-- Our own programs stay with the version of the generated code. -->
@@ -532,7 +536,7 @@
       </properties>
     </profile>
 
-    <!-- mvn -Pcore verify: runs the core suites with the optimizing compiler, which exposes more data races. -->
+    <!-- mvn -Pcore test: runs the core suites with the optimizing compiler, which exposes more data races. -->
     <profile>
       <id>core</id>
       <properties>
@@ -562,7 +566,7 @@
         <tests>campaign</tests>
         <pharos.campaign>1</pharos.campaign>
         <!-- The timeouts of the tests are meant for their short forms. -->
-        <test.jvm>-Dpharos.campaign=${pharos.campaign} -Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
+        <test.jvm>-Djunit.jupiter.execution.timeout.mode=disabled</test.jvm>
         <test.forks>3</test.forks>
       </properties>
     </profile>

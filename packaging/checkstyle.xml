@@ -85,6 +85,11 @@
       <property name="ignoreComments" value="true"/>
       <property name="message" value="Skip a test only through Prerequisites, which fails in CI if a program is missing."/>
     </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="KnownTag"/>
+      <property name="format" value="@Tag\((?!&quot;(long|nightly|core|campaign|etcd|every-server)&quot;)"/>
+      <property name="message" value="Nothing selects this tag. docs/internals/testing.md lists the tags."/>
+    </module>
   </module>
 
   <!-- Exceptions for some kinds of files -->

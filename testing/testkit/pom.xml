@@ -68,6 +68,7 @@
               <arguments>
                 <argument>${test.records}</argument>
                 <argument>${tests}</argument>
+                <argument>${skipTests}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -20,16 +20,22 @@ import java.util.stream.Stream;
  * Ends Maven's output with the slowest test classes, and with what was skipped. It runs inside Maven before the first
  * test, and prints when Maven exits, so also after a failure. By then its class loader is closed, so it uses no other
  * class of ours.
+ *
+ * <p>It also fails a build that ran no test at all. Surefire can't do that, because it sees one module at a time, and a
+ * selection usually matches nothing in most modules.
  */
 public final class TestSummary {
     private static final int SLOWEST = 5;
+    private static final String NO_TEST =
+            "%nERROR: No test ran. Check the class names of -Dtest, and the selected tags \"%s\".%n";
 
     private TestSummary() {}
 
     /**
      * Deletes the records of the last run, and prepares the summary.
      *
-     * @param arguments the folder of {@link TestRecorder}, and the tag expression that selects the tests
+     * @param arguments the folder of {@link TestRecorder}, the tag expression that selects the tests, and the
+     *     value of {@code skipTests}
      */
     public static void main(String... arguments) throws IOException {
         Path folder = Files.createDirectories(Path.of(arguments[0]));
@@ -38,8 +44,13 @@ public final class TestSummary {
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             try {
-                new FileOutputStream(FileDescriptor.out)
-                        .write(of(folder, arguments[1]).getBytes(StandardCharsets.UTF_8));
+                String summary = of(folder, arguments[1]);
+                boolean isMistake = summary.isEmpty() && !Boolean.parseBoolean(arguments[2]);
+                String text = isMistake ? NO_TEST.formatted(arguments[1]) : summary;
+                new FileOutputStream(FileDescriptor.out).write(text.getBytes(StandardCharsets.UTF_8));
+                if (isMistake) {
+                    Runtime.getRuntime().halt(1);
+                }
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }
