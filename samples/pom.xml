@@ -18,6 +18,7 @@
   <properties>
     <!-- Most samples contain resources that are only closed at the end, which the lint "try" would report. -->
     <lint>all,-processing,-try</lint>
+    <test.forks>1</test.forks>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

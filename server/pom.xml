@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>dev.pharos.server</module.name>
+    <!-- All later modules wait for these tests, and many of them wait for processes. -->
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -21,6 +21,8 @@
     <!-- The parent sets these directly, which would override Spring Boot's choice. -->
     <micrometer.version>1.18.0</micrometer.version>
     <assertj.version>3.27.7</assertj.version>
+    <!-- Each further JVM would load Spring again, while other modules already use the second core. -->
+    <test.forks>1</test.forks>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- Spring's class files refer to optional annotations. -->
     <lint>all,-processing,-classfile</lint>

@@ -36,7 +36,6 @@ import org.xbill.DNS.Type;
 
 /** The names of services, asked by dnsjava's client, the JDK's and dig. */
 @Timeout(120)
-@Tag("long")
 class DnsTest {
     private static LocalCluster cluster;
     private static LocalCluster remote;
@@ -184,6 +183,7 @@ class DnsTest {
      * Answers were cut without a flag (consul#788), to nothing (#1931), by type (#17228), and failed over TCP (#3850).
      */
     @Test
+    @Tag("long")
     void a_large_service_is_truncated_properly_and_fits_into_tcp() throws IOException {
         for (int batch = 0; batch < 30; batch++) {
             int high = batch;
@@ -259,6 +259,7 @@ class DnsTest {
     }
 
     @Test
+    @Tag("long")
     void services_are_published_for_coredns_beside_the_records_of_others() {
         client.kv().put("/skydns/org/example/svc/mail/by-hand", "{host:'10.3.0.9'}");
         client.kv()
@@ -302,6 +303,7 @@ class DnsTest {
     // JNDI takes its settings as a Hashtable, and its DNS provider only returns texts.
     @SuppressWarnings({"JdkObsolete", "BanJNDI"})
     @Test
+    @Tag("long")
     void the_jdk_and_dig_understand_the_answers() throws Exception {
         InitialDirContext jndi = new InitialDirContext(new Hashtable<>(Map.of(
                 "java.naming.factory.initial",
@@ -323,7 +325,7 @@ class DnsTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
     void the_names_above_a_service_with_dots_exist_as_long_as_it_does() throws IOException {
         register("api.shop.eu/instances/1", "{\"host\":\"10.0.9.1\",\"ports\":{\"http\":80}}");
         dns.awaitAnswer("api.shop.eu.service.pharos", Type.A, "10.0.9.1");

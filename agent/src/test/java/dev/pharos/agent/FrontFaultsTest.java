@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.client.Client;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.testservers.ServerProcesses;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -72,7 +73,7 @@ final class FrontFaultsTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
     void a_cluster_that_got_users_while_nobody_asked_is_not_open_in_an_outage() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"), "--bcrypt-cost=4");
                 RawClient direct = RawClient.connect(cluster.endpoint())) {
@@ -91,7 +92,7 @@ final class FrontFaultsTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
     void large_keys_and_registrations_do_not_end_a_small_agent() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"))) {
             Process agent = TestAgent.in(folder).startProcess(cluster.endpoint(), consul.flag());
@@ -143,7 +144,8 @@ final class FrontFaultsTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
+    @Tag("campaign")
     void blocking_queries_miss_nothing_when_the_leader_and_an_agent_are_killed() throws Exception {
         List<ApiClient> apis = List.of(consul, ApiClient.consul());
         List<TestAgent> agents = List.of(TestAgent.in(folder.resolve("a")), TestAgent.in(folder.resolve("b")));
@@ -151,7 +153,7 @@ final class FrontFaultsTest {
         AtomicBoolean isOver = new AtomicBoolean();
         Follower services = new Follower(new CopyOnWriteArrayList<>(), isOver);
         Follower keys = new Follower(new CopyOnWriteArrayList<>(), isOver);
-        int rounds = 12;
+        int rounds = Campaigns.length(6, 12);
         try (ServerProcesses members = new ServerProcesses(folder.resolve("cluster"), 3);
                 Client client = Client.connect(members.endpoints())) {
             String urls = String.join(",", members.endpoints());

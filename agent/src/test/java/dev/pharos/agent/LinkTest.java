@@ -39,7 +39,6 @@ import org.xbill.DNS.Type;
 
 /** The site b imports from the site a, through a line that can be cut. */
 @Timeout(180)
-@Tag("long")
 final class LinkTest {
     private static final String SERVICES = "discovery/";
     private static final String CONFIG = "config/";
@@ -155,6 +154,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void after_a_compaction_only_the_differences_are_written() throws IOException {
         a.export("orders", "stays", "goes");
         link();
@@ -172,6 +172,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void a_restored_source_is_noticed_although_it_has_the_same_id_and_a_higher_revision() throws Exception {
         a.put("config/kept", "old");
         a.backUp();
@@ -188,6 +189,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void a_restored_source_is_noticed_if_it_has_only_deleted_another_key() throws Exception {
         Stream.of("x", "y", "z").forEach(key -> a.put(CONFIG + key, ""));
         a.backUp();
@@ -204,6 +206,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void many_services_may_be_exported_at_once() throws IOException {
         IntStream.range(0, 20).forEach(i -> a.put("discovery/s" + i + "/instances/one", instance("h")));
         link();
@@ -219,6 +222,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void another_source_with_the_same_id_is_refused() throws Exception {
         a.backUp();
         a.put("config/colour", "red");
@@ -234,6 +238,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void one_revision_may_have_ten_thousand_changes() throws IOException {
         link();
         for (int i = 0; i < 100; i++) {
@@ -252,6 +257,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void a_broken_link_keeps_services_for_a_time_and_configuration_for_ever() throws IOException {
         a.export("orders", "10.0.0.1");
         a.put("config/colour", "red");
@@ -282,6 +288,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void an_empty_source_is_copied_only_after_an_operator_has_accepted_it() throws Exception {
         a.backUp();
         a.put("config/colour", "red");
@@ -297,6 +304,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void wrong_sources_are_refused_and_the_agent_with_the_right_one_takes_over() throws Exception {
         try (TestSite other = TestSite.embedded(folder, "other")) {
             other.put("config/colour", "wrong");
@@ -318,6 +326,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void a_source_that_sends_too_much_stops_only_itself() throws IOException {
         a.export("greedy");
         link("--import-max-bytes=2000000");
@@ -347,6 +356,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void unreadable_records_take_no_room_from_readable_ones() throws IOException {
         IntStream.range(0, 8).forEach(i -> a.put("discovery/orders/instances/junk" + i, "{".repeat(100_000)));
         a.export("orders", "one");
@@ -360,6 +370,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     void settings_and_overrides_arrive_before_their_instances() throws IOException {
         a.export("orders", "one");
         a.put("discovery/orders/overrides/other", "{\"weight\":0}");
@@ -372,6 +383,7 @@ final class LinkTest {
 
     @Test
     @SuppressWarnings("try") // The agent only needs to run.
+    @Tag("long")
     void a_link_that_falls_behind_compares_the_states_instead_of_replaying_each_change() throws IOException {
         a.export("busy");
         try (FaultInjectingProxy slow = FaultInjectingProxy.forServer(b.endpoints());
@@ -390,6 +402,7 @@ final class LinkTest {
     }
 
     @Test
+    @Tag("long")
     @Tag("etcd")
     void it_imports_from_etcd_over_tls_with_a_user_that_only_reads() throws Exception {
         EtcdProcess.requireInstalled();

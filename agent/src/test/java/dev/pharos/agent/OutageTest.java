@@ -28,7 +28,7 @@ import org.xbill.DNS.Type;
 
 /** The cluster goes away and comes back. */
 @Timeout(240)
-@Tag("nightly")
+@Tag("long")
 class OutageTest {
     private static final String NAME = "orders.service.pharos";
 

@@ -6,9 +6,10 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMetho
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectPackage;
 
 import dev.pharos.testkit.selection.Campaigns;
+import dev.pharos.testkit.selection.Prerequisites;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,11 +26,16 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
  * TestProxy.FollowingAll}. This class launches them itself, because a JUnit {@code @Suite} can't have tags of its own.
  */
 final class ThroughTheAgentTest {
-    static List<DiscoverySelector> clientTests() {
-        return List.of(
+    static Stream<DiscoverySelector> apiTests() {
+        return Stream.of(
                 selectPackage("dev.pharos.server.contract"),
                 selectClass("dev.pharos.server.blackbox.JetcdTest"),
-                selectClass("dev.pharos.server.blackbox.EtcdctlTest"),
+                selectClass("dev.pharos.server.blackbox.EtcdctlTest"));
+    }
+
+    /** These tests run against Pharos and against etcd. */
+    static Stream<DiscoverySelector> clientTests() {
+        return Stream.of(
                 selectClass("dev.pharos.client.kv.KvTest"),
                 selectClass("dev.pharos.client.kv.ScanTest"),
                 selectClass("dev.pharos.client.lease.LeasesTest"),
@@ -41,7 +47,7 @@ final class ThroughTheAgentTest {
     }
 
     @ParameterizedTest
-    @MethodSource("clientTests")
+    @MethodSource({"apiTests", "clientTests"})
     @Tag("long")
     void clients_see_the_same_api_as_on_a_member(DiscoverySelector tests) {
         assertPasses(tests, "!etcd");
@@ -50,6 +56,7 @@ final class ThroughTheAgentTest {
     @ParameterizedTest
     @MethodSource("clientTests")
     @Tag("nightly")
+    @Tag("etcd")
     void clients_see_the_same_api_as_on_etcd(DiscoverySelector tests) {
         assertPasses(tests, "etcd | every-server");
     }
@@ -89,6 +96,11 @@ final class ThroughTheAgentTest {
         StringWriter failures = new StringWriter();
         summary.printFailuresTo(new PrintWriter(failures), 40);
         assertThat(summary.getTotalFailureCount()).as(failures.toString()).isZero();
-        assertThat(summary.getTestsFoundCount()).as("tests found by %s", tests).isPositive();
+        Prerequisites.require(
+                summary.getTestsAbortedCount() + summary.getContainersAbortedCount() == 0,
+                "the programs that " + tests + " needs");
+        assertThat(summary.getTestsSucceededCount())
+                .as("tests run by %s", tests)
+                .isPositive();
     }
 }

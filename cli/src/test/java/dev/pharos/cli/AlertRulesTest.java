@@ -34,7 +34,7 @@ final class AlertRulesTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
     void promtool_finds_each_alert_firing_when_it_should() throws Exception {
         RealPrometheus.requireInstalled();
         Process promtool = new ProcessBuilder("promtool", "test", "rules", CASES.toString())

@@ -3,10 +3,8 @@ package dev.pharos.cli;
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 final class ArchitectureTest {
     private static final String[] SHARED = {"text", "json", "completion", "output", "arguments", "runtime"};
 

@@ -125,6 +125,7 @@ final class ConfigCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void versions_outlive_compaction_and_old_ones_are_deleted() throws Exception {
         for (int days = 1; days <= ConfigState.KEPT_VERSIONS + 2; days++) {
             write("orders.yml", "days: " + days);
@@ -185,6 +186,7 @@ final class ConfigCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void a_large_push_that_dies_after_its_commit_is_in_force_and_is_completed_by_the_next() throws Exception {
         String filler = "\n#" + "x".repeat(700_000);
         var target = new TreeMap<>(Map.of(

@@ -30,14 +30,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code pharos quota} and {@code pharos top} with three members and users. Each test has its own of both. */
 @Timeout(120)
-@Tag("long")
 final class QuotaCommandsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

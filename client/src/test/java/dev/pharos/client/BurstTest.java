@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Thousands of concurrent calls on a client that isn't connected yet. */
 @Timeout(120)
 @Tag("long")
+@Tag("core")
 final class BurstTest {
     private static final int CALLS = 3000;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Calls that share a stream must end as those that are made alone. */
 @Timeout(120)
+@Tag("core")
 final class MultiplexingTest {
     @TempDir
     private Path folder;

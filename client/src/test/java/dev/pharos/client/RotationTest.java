@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replaces every secret of three members and their clients, as docs/operate/security.md describes it, under load. */
-@Tag("nightly")
 @Timeout(300)
+@Tag("long")
 final class RotationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration YEAR = Duration.ofDays(365);

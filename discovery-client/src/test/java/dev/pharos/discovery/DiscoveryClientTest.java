@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 
 @EveryServer
 @Timeout(120)
-@Tag("long")
+@Tag("core")
 final class DiscoveryClientTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 

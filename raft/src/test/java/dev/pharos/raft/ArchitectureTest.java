@@ -2,10 +2,8 @@ package dev.pharos.raft;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.raft")
             .allow("check")

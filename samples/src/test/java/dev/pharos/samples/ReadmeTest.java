@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.jvm.TestJvm;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -11,13 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the code on the front page: whole programs run, and each other code block also occurs in a sample. */
-@Tag("long")
 final class ReadmeTest {
     private static final Pattern JAVA = Pattern.compile("(?ms)^```java\\n(.*?)^```$");
     private static final String MAIN = "void main(";
@@ -51,15 +50,10 @@ final class ReadmeTest {
                 .orElseThrow();
         Path source = Files.writeString(folder.resolve("Orders.java"), program);
         try (LocalCluster cluster = LocalCluster.start(folder.resolve("server"))) {
-            Process run = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            source.toString(),
-                            cluster.clientUrl())
-                    .redirectError(Redirect.INHERIT)
-                    .start();
+            List<String> command = TestJvm.command(source.toString());
+            command.add(cluster.clientUrl());
+            Process run =
+                    new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
             assertThat(new String(run.getInputStream().readAllBytes(), UTF_8)).isEqualTo("two orders are open\n");
             assertThat(run.waitFor()).isZero();
         }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
-@Tag("nightly")
+@Tag("long")
 class AutoJoinTest {
     private static final String AUTO_JOIN = "--auto-join";
 

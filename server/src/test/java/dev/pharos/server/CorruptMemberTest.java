@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose data on disk was changed. */
-@Tag("nightly")
+@Tag("long")
 class CorruptMemberTest {
     @TempDir
     private Path home;

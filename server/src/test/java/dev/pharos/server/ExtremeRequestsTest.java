@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Unusual and extreme requests: the server responds, continues to work, and can be restarted afterwards. */
-@Tag("nightly")
+@Tag("long")
 class ExtremeRequestsTest {
     private static final long[] EXTREME_NUMBERS = {Long.MIN_VALUE, -1, 0, 1, Long.MAX_VALUE};
 

@@ -45,7 +45,6 @@ import org.springframework.validation.annotation.Validated;
 
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
 class ConfigImportTest extends ApplicationFixture {
     private static final String IMPORT = "spring.config.import=pharos:";
 
@@ -142,6 +141,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void only_the_beans_of_changed_properties_are_bound_and_a_removed_one_gets_its_default() {
         client.kv().put("config/orders.json", "{\"pool\": {\"size\": 5}, \"shop.days\": \"${days:3}\"}");
         ApplicationContext application = start(TypedBeans.class, IMPORT);
@@ -172,6 +172,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void after_a_failed_binding_the_next_start_takes_all_imports_from_the_copy(@TempDir Path cache) {
         String[] properties = {IMPORT + ",pharos:database", "pharos.config.cache-dir=" + cache};
         client.kv().put("config/database/greeting", "old");
@@ -185,6 +186,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_start_uses_the_last_good_copy_if_the_cluster_is_away_or_has_what_was_refused(
             @TempDir Path cache, CapturedOutput output) throws Exception {
         String[] properties = {IMPORT, "pharos.config.cache-dir=" + cache, "pharos.call-timeout=1s"};
@@ -205,6 +207,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void encrypted_values_follow_and_one_that_cannot_be_decrypted_is_refused() {
         TextEncryptor cipher = new EncryptorFactory().create("the key");
         client.kv().put("config/orders/greeting", "{cipher}" + cipher.encrypt("first"));
@@ -265,6 +268,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void outside_its_home_the_configuration_is_read_from_the_copy() {
         client.kv().put("config/orders/greeting", "own");
         client.kv().put("sites/a/config/orders/greeting", "copied");
@@ -330,6 +334,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void only_an_optional_import_starts_during_an_outage_and_catches_up() throws InterruptedException {
         client.kv().put("config/orders/greeting", "late");
         cluster.member(0).stop();
@@ -346,6 +351,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_manual_refresh_reads_the_latest_values_and_keeps_them_during_an_outage() {
         ApplicationContext application = start(Beans.class, IMPORT, "pharos.config.watch.enabled=false");
 
@@ -369,6 +375,7 @@ class ConfigImportTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_change_behind_a_malformed_file_is_applied_when_that_is_deleted(CapturedOutput output) {
         ApplicationContext application = start(Beans.class, IMPORT + ",pharos:database");
 

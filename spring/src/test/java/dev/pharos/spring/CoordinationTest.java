@@ -42,7 +42,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 
 @Timeout(120)
-@Tag("long")
 class CoordinationTest extends ApplicationFixture {
     static class Jobs {
         @PharosLocked("order/#{#id}")
@@ -134,6 +133,7 @@ class CoordinationTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_scheduled_job_is_skipped_while_its_lock_is_kept() {
         start(Nightly.class);
         await().until(() -> Nightly.RUNS.get() == 1);

@@ -66,7 +66,6 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("long")
 class DiscoveryTest extends ApplicationFixture {
     private static final String PORT = "pharos.discovery.port=8080";
 
@@ -208,6 +207,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void the_web_server_outlives_the_wait_for_a_slow_consumer() throws Exception {
         ConfigurableApplicationContext application = startWeb(Web.class, "pharos.discovery.drain-timeout=1m");
         String url = "http://" + orders().get(0).address() + "/hello";
@@ -226,6 +226,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void the_actuator_shows_the_state_and_an_outage_does_not_take_the_application_down() throws Exception {
         ApplicationContext application = startWeb(
                 Web.class,
@@ -308,6 +309,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void an_application_starts_during_an_outage_unless_it_fails_fast() throws InterruptedException {
         cluster.member(0).stop();
         String timeout = "pharos.discovery.timeout=100ms";
@@ -322,6 +324,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void a_gateway_hears_of_new_services() throws Exception {
         ConfigurableApplicationContext application = start(NoBeans.class, PORT, "pharos.discovery.register=false");
         PharosDiscoveryClient lookup = application.getBean(PharosDiscoveryClient.class);
@@ -347,6 +350,7 @@ class DiscoveryTest extends ApplicationFixture {
     }
 
     @Test
+    @Tag("long")
     void the_application_may_run_its_own_grpc_server_with_the_libraries_of_spring_boot() {
         ApplicationContext application =
                 startWeb(Grpc.class, "spring.grpc.server.address=127.0.0.1", "spring.grpc.server.port=0");

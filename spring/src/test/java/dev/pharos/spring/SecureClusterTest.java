@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** An application works over TLS with no more than the grants in {@code docs/use/spring.md}. */
 @Timeout(120)
-@Tag("long")
 class SecureClusterTest extends ApplicationFixture {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Pattern GRANT = Pattern.compile("`(read|readwrite)` on `([^`]+)`");

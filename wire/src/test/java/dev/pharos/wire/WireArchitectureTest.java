@@ -2,10 +2,8 @@ package dev.pharos.wire;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 class WireArchitectureTest {
     /** Generated packages use each other as their schemas import each other, and no other package of the module. */
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.wire")

@@ -81,7 +81,7 @@ class EtcdutlTranscriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"status", "hashkv", "restore", "folders", "usage"})
-    @Tag("nightly")
+    @Tag("long")
     @Tag("etcd")
     void the_output_of_the_original_tool_matches_the_transcript(String name) throws Exception {
         Prerequisites.appliesOnlyIf(

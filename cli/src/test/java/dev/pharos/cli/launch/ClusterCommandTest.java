@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code bin/pharos cluster}, with and without servers. */
 @Timeout(300)
-@Tag("long")
 class ClusterCommandTest {
     private static final String ENDS_AT_ONCE = "echo \"cannot start: $*\"; exit 3\n";
 
@@ -38,6 +37,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("long")
     void a_secure_cluster_needs_tls_and_a_user_also_after_it_has_grown() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             Prerequisites.program("curl");
@@ -58,7 +58,6 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("nightly")
     void a_cluster_is_started_once_shown_stopped_and_started_again_with_its_data() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "3", "--", "--snapshot-count", "500"));
@@ -93,7 +92,7 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
     void members_are_frozen_killed_and_restarted_while_the_others_serve() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "3"));
@@ -124,6 +123,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("long")
     void a_wrong_command_line_says_what_is_wrong_and_does_nothing() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             for (String line :
@@ -160,7 +160,7 @@ class ClusterCommandTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("long")
     void a_failed_join_is_undone_and_a_recovery_knows_the_members_that_only_the_log_has() throws Exception {
         try (ClusterShell shell = ClusterShell.in(folder)) {
             done(shell.run("start", "1"));
@@ -175,6 +175,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_that_cannot_start_shows_the_end_of_its_log() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             Ended ended = shell.run("start", "1");
@@ -185,6 +186,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("long")
     void ports_in_use_are_passed_over() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE);
                 ServerSocket other = new ServerSocket(shell.basePort() + 1, 1, InetAddress.getLoopbackAddress())) {
@@ -202,6 +204,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("long")
     void a_process_that_has_the_number_of_a_dead_member_is_left_alone() throws Exception {
         Process other = new ProcessBuilder("sleep", "1000").start();
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
@@ -216,6 +219,7 @@ class ClusterCommandTest {
     }
 
     @Test
+    @Tag("long")
     void a_port_in_use_is_reported_as_the_reason() throws Exception {
         try (ClusterShell shell = ClusterShell.with(folder, ENDS_AT_ONCE)) {
             shell.run("start", "1");

@@ -7,12 +7,14 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,9 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the commands of {@code docs/operate/backup.md} and {@code recovery.md} on a cluster with TLS and users, while
  * lock holders, a watcher and an agent keep running.
  */
-@Timeout(1200)
-@Tag("nightly")
+@Timeout(600)
+@Tag("long")
+@Tag("campaign")
 class RecoveryRunbookTest {
+    /** The long form keeps the default of {@code --lease-wait}, and its lock holders outlast each recovery. */
+    private static final int LOCK_TTL_SECONDS = Campaigns.length(8, 40);
+
+    private static final Pattern RECOVERY = Pattern.compile("pharos (cluster )?(restore|recover)\\b");
+
     @TempDir
     private Path folder;
 
@@ -40,7 +48,7 @@ class RecoveryRunbookTest {
     void start() throws Exception {
         shell = ClusterShell.in(folder);
         run("bin/pharos cluster start --secure -- --bcrypt-cost=4");
-        judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(40));
+        judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(LOCK_TTL_SECONDS));
         kv = judge.client().kv().withTimeout(Duration.ofSeconds(30));
         run("mkdir services.d && echo 'port: 9001' >services.d/orders.yaml");
         shell.background(
@@ -69,7 +77,10 @@ class RecoveryRunbookTest {
     }
 
     private static String runbook(String heading) throws IOException {
-        return Runbook.blocks(heading).get(0);
+        String commands = Runbook.blocks(heading).get(0);
+        return Campaigns.isRunning()
+                ? commands
+                : RECOVERY.matcher(commands).replaceAll("$0 --lease-wait " + LOCK_TTL_SECONDS + "s");
     }
 
     private String value(String key) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the runbooks in {@code docs/operate/operations.md}, and checks the results. */
 @Timeout(600)
-@Tag("nightly")
+@Tag("long")
 class RunbookTest {
     private static final int KEYS = 20;
     private static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
@@ -142,6 +142,7 @@ class RunbookTest {
     }
 
     @Test
+    @Tag("nightly")
     @Tag("etcd")
     void move_from_etcd_while_clients_work() throws Exception {
         requireEtcdctl();
@@ -162,6 +163,7 @@ class RunbookTest {
     }
 
     @Test
+    @Tag("nightly")
     @Tag("etcd")
     void move_back_to_etcd_while_clients_work() throws Exception {
         requireEtcdctl();

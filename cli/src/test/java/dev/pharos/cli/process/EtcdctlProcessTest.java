@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code etcdctl} as a process: binary arguments, exit codes, signals, child processes. */
 @Timeout(300)
-@Tag("nightly")
 final class EtcdctlProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -109,6 +108,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void keys_and_values_may_contain_any_bytes() throws IOException, InterruptedException {
         assertThat(run("etcdctl put \"$(printf '\\377\\001')\" \"$(printf '\\303\\244\\200')\"")
                         .out())
@@ -117,6 +117,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void errors_have_an_exit_code_and_one_line() throws IOException, InterruptedException {
         ProgramResult future = run("etcdctl get a --rev 99");
         assertThat(future.status()).isEqualTo(1);
@@ -128,6 +129,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void a_lock_without_a_server_prints_a_hint_and_can_be_interrupted() throws IOException, InterruptedException {
         Process waiting = builder("exec etcdctl lock mine --command-timeout 1s", unusedEndpoint())
                 .start();
@@ -142,6 +144,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void environment_variables_set_flags() throws IOException, InterruptedException {
         run("etcdctl put a 1");
         assertThat(run("ETCDCTL_HEX=true etcdctl get a").out()).isEqualTo("\\x61\n\\x31\n");
@@ -154,6 +157,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void endpoints_are_found_in_srv_records() throws IOException, InterruptedException {
         try (LoopbackNameServer dns = LoopbackNameServer.start()) {
             int port = Integer.parseInt(
@@ -182,6 +186,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void sigterm_releases_a_lock() throws IOException, InterruptedException {
         Process holder = builder("exec etcdctl lock mine").start();
         try (var lines = holder.inputReader()) {
@@ -198,6 +203,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void a_command_runs_for_each_event_and_its_failure_ends_the_watch() throws IOException, InterruptedException {
         run("etcdctl put a 1");
         run("etcdctl put a 2");
@@ -210,6 +216,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void watches_can_be_added_interactively() throws IOException, InterruptedException {
         run("etcdctl put a 1");
         run("etcdctl put b 2");
@@ -230,6 +237,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void a_snapshot_is_saved_completely_or_not_at_all() throws IOException, InterruptedException {
         run("etcdctl put a 1");
         ProgramResult saved = run("etcdctl snapshot save file.db");
@@ -244,6 +252,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void a_command_without_a_server_ends_after_its_timeout() throws IOException, InterruptedException {
         cluster.member(0).stop();
         for (String command : List.of("get a", "get a --stream", "snapshot save file.db")) {
@@ -258,6 +267,7 @@ final class EtcdctlProcessTest {
     }
 
     @Test
+    @Tag("long")
     void a_value_may_come_from_a_pipe() throws IOException, InterruptedException {
         run("printf piped | etcdctl put key");
 

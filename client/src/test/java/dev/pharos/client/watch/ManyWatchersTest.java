@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("nightly")
+@Tag("long")
 final class ManyWatchersTest {
     private static final int WATCHERS = 10_000;
     private static final int SAMPLE = 100;

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EveryServer
 @Timeout(120)
 @Tag("long")
+@Tag("core")
 final class WatchHistoryTest extends ClientTestBase {
     private static final int STEPS = 400;
 

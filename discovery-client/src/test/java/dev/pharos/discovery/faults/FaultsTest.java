@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills, suspends and restarts real processes. After each fault exactly the healthy instances must be found. */
 @Timeout(240)
 @EnabledOnOs({OS.LINUX, OS.MAC})
-@Tag("nightly")
+@Tag("long")
 final class FaultsTest {
     private static final String SERVICE = "orders";
 

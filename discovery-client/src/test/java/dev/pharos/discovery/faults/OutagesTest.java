@@ -116,7 +116,6 @@ final class OutagesTest {
     }
 
     @Test
-    @Tag("nightly")
     void instances_with_long_leases_are_preserved_though_lost_seconds_apart() {
         ServiceView view = discovery.service(SERVICE);
         List.of("a", "b", "c", "d").forEach(id -> put(SERVICE, id, Duration.ofMinutes(1)));

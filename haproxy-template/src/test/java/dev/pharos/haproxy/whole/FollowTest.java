@@ -243,7 +243,6 @@ final class FollowTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"roundrobin", "leastconn"})
-    @Tag("nightly")
     void most_servers_die_and_no_read_fails(String balance) throws Exception {
         discovery.admin().updateSettings(service, old -> new ServiceSettings(Map.of("balance", balance)));
         List<TestWebServer> origins = IntStream.range(0, 6)

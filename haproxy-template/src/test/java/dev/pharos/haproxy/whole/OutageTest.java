@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The registry, HAProxy or the generator fails while clients call a service. */
 @Timeout(120)
-@Tag("nightly")
+@Tag("long")
 final class OutageTest {
     private static final String SERVICE = "orders";
     private static final int VISITORS = 4;

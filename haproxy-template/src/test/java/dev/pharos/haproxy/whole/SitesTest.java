@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients call through the HAProxy of one site. Its agent imports from another site, over a round trip of 200 ms. */
 @Timeout(240)
-@Tag("nightly")
+@Tag("long")
 final class SitesTest {
     private static final String SERVICE = "orders";
     private static final Duration TTL = Duration.ofSeconds(5);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(180)
-@Tag("nightly")
+@Tag("long")
 class InstallCrashTest {
     @TempDir
     private Path folder;

@@ -7,13 +7,11 @@ import dev.pharos.wire.value.KeyRange;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares random edits with a map. */
-@Tag("long")
 class IndexPropertyTest {
     private static final byte[] ALPHABET = {0, 1, 'a', 'b', (byte) 0x7f, (byte) 0x80, (byte) 0xff};
 

@@ -19,10 +19,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads from views while the store is changed and compacted. */
+@Tag("core")
 final class ConcurrentReadersTest {
     private static final int READERS = 3;
     private static final int CHANGES = 1500;

@@ -28,13 +28,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the store with the model on random histories; the parameter is the seed. */
-@Tag("long")
 final class MvccStorePropertyTest {
     private static final int STEPS = 120;
 

@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests groups of complete members with real threads and files. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("core")
 class RaftGroupTest {
     private static final SnapshotPolicy OFTEN = new SnapshotPolicy(50, 1 << 20, 10);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests many concurrent writers while the leadership is transferred again and again. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("long")
+@Tag("core")
 class RaftStressTest {
     private static final int WRITERS = 8;
     private static final int EACH = 2_500;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @Tag("long")
+@Tag("core")
 final class CounterLinearizabilityTest {
     @Test
     void a_counter_is_linearizable_during_leader_changes(@TempDir Path folder) throws Exception {

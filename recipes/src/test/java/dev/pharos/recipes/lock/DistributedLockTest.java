@@ -30,7 +30,7 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 
 @Timeout(120)
 @EveryServer
-@Tag("long")
+@Tag("core")
 final class DistributedLockTest extends SharedServerTestBase {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration LONG = Duration.ofSeconds(100);

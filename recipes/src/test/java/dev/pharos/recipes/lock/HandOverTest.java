@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the requests that a lock costs with Pharos. */
 @Timeout(120)
+@Tag("core")
 final class HandOverTest implements ClientMetrics {
     private final List<String> calls = new CopyOnWriteArrayList<>();
 

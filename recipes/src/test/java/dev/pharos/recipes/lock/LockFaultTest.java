@@ -103,7 +103,6 @@ final class LockFaultTest {
 
     /** The history of the holders' writes is ordered by fencing token: no holder writes after a later one. */
     @Test
-    @Tag("campaign")
     void writes_of_two_holders_never_interleave() throws Exception {
         long seed = Campaigns.seed(17);
         ExecutorService threads = Executors.newCachedThreadPool();

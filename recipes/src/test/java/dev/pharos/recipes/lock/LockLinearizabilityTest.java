@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("long")
+@Tag("core")
 final class LockLinearizabilityTest {
     private static final Duration LONG = Duration.ofSeconds(200);
 

@@ -12,6 +12,7 @@ import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
+import dev.pharos.testkit.selection.Campaigns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ final class QueueFaultTest {
     @TempDir
     private Path folder;
 
-    private final long seed = ThreadLocalRandom.current().nextInt(1_000_000);
+    private final long seed = Campaigns.seed(ThreadLocalRandom.current().nextInt(1_000_000));
     private final Random random = new Random(seed);
 
     private void handle(ClaimedItem claim, Session session) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @Tag("long")
+@Tag("core")
 final class QueueLinearizabilityTest {
     private static final Duration LONG = Duration.ofSeconds(200);
     private static final String TAKE = "take";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Injects two faults at a time into a cluster of processes and removes them again, while clients use all members. */
-@Tag("nightly")
+@Tag("long")
 @Tag("campaign")
 class ClusterChaosTest {
     private static final int SECONDS = Campaigns.length(30, 20 * 60);

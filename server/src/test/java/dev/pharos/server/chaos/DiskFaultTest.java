@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class DiskFaultTest {
     private static final int CYCLES = Campaigns.length(2, 10);
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
-@Tag("nightly")
+@Tag("long")
 class FailpointFlagTest {
     @Test
     void failpoints_need_a_flag_and_the_log_warns_of_them(@TempDir Path folder) {

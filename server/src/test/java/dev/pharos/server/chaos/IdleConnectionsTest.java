@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * server need as many open files.
  */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class IdleConnectionsTest {
     private static final int MIB = 1 << 20;
     private static final int CONNECTIONS = Integer.getInteger("pharos.chaos.connections", 1_000);

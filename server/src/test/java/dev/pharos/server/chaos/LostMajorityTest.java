@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * alone.
  */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class LostMajorityTest {
     private static final int KEYS = 50;
     private static final long LEASE = 77;

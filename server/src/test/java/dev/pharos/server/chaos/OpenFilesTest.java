@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Opens more connections than the number of files that the server process may open. */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class OpenFilesTest {
     private static final int FILES = 600;
     private static final int CONNECTIONS = 1_500;

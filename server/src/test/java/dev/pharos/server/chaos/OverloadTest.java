@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sends more than a small server can process. It must slow down or reject requests, and keep running. */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class OverloadTest {
     private static final int MIB = 1 << 20;
     private static final int PUTS = 250;

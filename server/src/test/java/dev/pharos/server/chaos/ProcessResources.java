@@ -27,9 +27,10 @@ public record ProcessResources(
      * memory tracking.
      */
     public static ProcessResources of(TestServerProcess server) {
+        String report = jcmd(server, "GC.class_histogram\nVM.native_memory");
         return new ProcessResources(
-                number(HEAP, jcmd(server, "GC.class_histogram")),
-                number(DIRECT, jcmd(server, "VM.native_memory")) * 1024,
+                number(HEAP, report),
+                number(DIRECT, report) * 1024,
                 server.residentBytes(),
                 list(server, "task").size(),
                 list(server, "fd").size() - sockets(server),
@@ -57,13 +58,16 @@ public record ProcessResources(
         }
     }
 
-    private static String jcmd(TestServerProcess server, String command) {
+    /** Runs diagnostic commands, one in each line. Each call starts a JVM, which costs more than the commands. */
+    private static String jcmd(TestServerProcess server, String commands) {
         try {
             Process jcmd = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "jcmd")
                                     .toString(),
+                            "-J-XX:TieredStopAtLevel=1",
+                            "-J-XX:+UseSerialGC",
                             Long.toString(server.pid()),
-                            command)
+                            commands)
                     .redirectErrorStream(true)
                     .start();
             return new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

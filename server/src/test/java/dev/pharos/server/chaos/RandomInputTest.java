@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Sends random input to a server that must keep serving another client. */
 @Timeout(600)
-@Tag("nightly")
+@Tag("long")
 @Tag("campaign")
 class RandomInputTest {
     private static final int MIB = 1 << 20;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests slow and hanging disks. They must not cause failed elections, lost leases or a long time without a leader. */
 @Timeout(240)
-@Tag("nightly")
+@Tag("long")
 class SlowDiskTest {
     /** More than twice the TTL of the lease. */
     private static final Duration HANG = Duration.ofSeconds(13);

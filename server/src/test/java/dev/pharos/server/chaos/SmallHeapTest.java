@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a server with the smallest supported heap, and with a smaller one. */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class SmallHeapTest {
     private static final int PAIRS = 60;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000_000]);

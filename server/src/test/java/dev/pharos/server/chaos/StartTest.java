@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class StartTest {
     private static final int KEYS = 30_000;
     private static final int KEYS_OF_A_REQUEST = 100;

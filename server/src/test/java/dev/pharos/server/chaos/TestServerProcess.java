@@ -1,6 +1,7 @@
 package dev.pharos.server.chaos;
 
 import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.testkit.process.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 public final class TestServerProcess implements MemberProcess {
     private static final String READY = "ready to serve client requests";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration INTERVAL_WITH_LIBFIU = Duration.ofSeconds(15);
     private static final Duration TIMEOUT_WITH_THREADS = Duration.ofSeconds(20);
     private static final int REMEMBERED_LINES = 200;
     private static final int STARTS = 3;
@@ -151,12 +153,19 @@ public final class TestServerProcess implements MemberProcess {
 
     private boolean waitUntil(int count) {
         synchronized (said) {
-            if (!await(() -> isReady || isSilent || lines >= count, TIMEOUT)) {
+            BooleanSupplier isOver = () -> isReady || isSilent || lines >= count;
+            // A deadlock in libfiu is common enough that waiting for the whole timeout would slow the build down.
+            Duration interval = DiskFaults.canReach(setting) ? INTERVAL_WITH_LIBFIU : TIMEOUT;
+            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            while (!await(isOver, interval)) {
+                showsThreads = false;
                 signal("QUIT");
-                if (!await(() -> showsThreads, TIMEOUT_WITH_THREADS)) {
+                if (!await(() -> showsThreads || isOver.getAsBoolean(), TIMEOUT_WITH_THREADS)) {
                     throw new Frozen("the server does not even show its threads: " + describe());
                 }
-                throw new AssertionError("the server is not ready: " + describe());
+                if (!isOver.getAsBoolean() && System.nanoTime() - deadline > 0) {
+                    throw new AssertionError("the server is not ready: " + describe());
+                }
             }
             return isReady || lines >= count;
         }
@@ -189,17 +198,14 @@ public final class TestServerProcess implements MemberProcess {
         signal("CONT");
     }
 
+    /** Does nothing if the process has ended, which injected faults can cause at any time. */
     private void signal(String name) {
         try {
-            Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid()))
-                    .inheritIO()
-                    .start();
-            kill.waitFor();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(interruption);
+            Signals.send(name, process);
+        } catch (IllegalStateException failure) {
+            if (process.toHandle().isAlive()) {
+                throw failure;
+            }
         }
     }
 

@@ -24,10 +24,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for leases, section 7 of the API contract. */
+@Tag("core")
 final class LeaseContractTest {
     private static final long LONGEST_TTL = 9_000_000_000L;
 

@@ -21,9 +21,11 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules for transactions, section 4 of the API contract. */
+@Tag("core")
 final class TxnContractTest extends SingleMemberFixture {
     private static final int MAX_OPERATIONS = 128;
 

@@ -24,10 +24,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the rules for watches, section 6 of the API contract. */
+@Tag("core")
 final class WatchContractTest extends SingleMemberFixture {
     private static final int LARGE = 1 << 20;
 

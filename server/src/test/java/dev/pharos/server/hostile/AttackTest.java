@@ -89,5 +89,7 @@ class AttackTest {
         System.out.println(attack + "\n  before: " + outcome.before() + "\n  during: " + outcome.during());
         assertThat(outcome.during().failures()).as(outcome.toString()).isEmpty();
         assertThat(outcome.during().longest()).as(outcome.toString()).isLessThan(LONGEST_STALL);
+        // Latencies depend on the machine, but a client that gets less than an answer a second is being starved.
+        assertThat((long) outcome.during().answers()).as(outcome.toString()).isGreaterThanOrEqualTo(TIME.toSeconds());
     }
 }

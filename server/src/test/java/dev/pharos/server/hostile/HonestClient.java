@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.Ports;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -148,8 +149,14 @@ final class HonestClient implements AutoCloseable {
         }
     }
 
-    /** Stores the data that an attack needs. */
+    /** Stores the data that an attack needs. Large values of an earlier attack would only slow this client down. */
     void prepare(Attack attack) {
+        connection
+                .kv()
+                .deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(ReaderAttack.LARGE.getKey())
+                        .setRangeEnd(ReaderAttack.LARGE.getRangeEnd())
+                        .build());
         attack.prepare(connection);
     }
 

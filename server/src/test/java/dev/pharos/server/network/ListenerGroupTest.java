@@ -348,7 +348,7 @@ class ListenerGroupTest {
 
     @Test
     void sockets_with_reuse_port_share_a_port() {
-        Prerequisites.appliesOnlyIf(loops.canSharePorts(), "This platform cannot share ports.");
+        Prerequisites.require(loops.canSharePorts(), "Netty's epoll transport");
         ListenOptions sharing = loopback().withReuse(Set.of(SocketReuse.PORT, SocketReuse.ADDRESS));
         int port = listen(sharing);
         ListenOptions same = ListenOptions.of(List.of(ListenAddress.tcp("127.0.0.1", port)), 1 << 20);
@@ -386,7 +386,7 @@ class ListenerGroupTest {
 
     @Test
     void a_unix_socket_serves_grpc_and_http(@TempDir Path directory) throws Exception {
-        Prerequisites.appliesOnlyIf(Epoll.isAvailable(), "Unix domain sockets need epoll.");
+        Prerequisites.require(Epoll.isAvailable(), "Netty's epoll transport");
         Path socket = directory.resolve("client.sock");
         Files.createFile(socket);
         ListenerGroup listener = ListenerGroup.start(

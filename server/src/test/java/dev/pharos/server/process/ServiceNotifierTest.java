@@ -40,7 +40,7 @@ class ServiceNotifierTest {
 
     @BeforeEach
     void requireEpoll() {
-        Prerequisites.appliesOnlyIf(Epoll.isAvailable(), "Unix domain sockets need epoll.");
+        Prerequisites.require(Epoll.isAvailable(), "Netty's epoll transport");
         group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     }
 

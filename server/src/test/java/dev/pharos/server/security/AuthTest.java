@@ -39,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens, certificates, revocations and the audit log on running members. */
 @Timeout(120)
-@Tag("long")
 class AuthTest {
     private static final String APP = "permType: READWRITE key: 'app/' range_end: 'app0'";
     private static final String REVOKE_APP = "role: 'app' key: 'app/' range_end: 'app0'";
@@ -73,6 +72,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("core")
     void tokens_end_with_their_password_their_user_or_authentication() throws Exception {
         UserClient app = start(1);
         var watch = app.stream("Watch", "create_request {" + KEY + "}");
@@ -94,6 +94,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void leases_and_unused_tokens_expire() throws Exception {
         UserClient app = start(1, "--auth-token-ttl=3");
         app.call("LeaseGrant", "ID: 1 TTL: 5");
@@ -128,6 +129,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void followers_honour_logins_grants_and_revocations_at_once() throws Exception {
         start(3);
         Connection follower = connect(cluster.followers().get(0));
@@ -143,6 +145,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void writes_that_cross_a_change_of_other_users_are_applied_once() throws Exception {
         UserClient app = start(1);
         for (int i = 0; i < 100; i++) {
@@ -155,6 +158,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void users_survive_kill_9_but_tokens_do_not_and_no_password_is_on_disk() throws Exception {
         ServerSettings settings = ServerSettings.in(folder).withFlags("--bcrypt-cost=4");
         TestServerProcess server = resources.register(TestServerProcess.start(settings));
@@ -227,6 +231,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void ten_thousand_logins_at_once_all_succeed() throws Exception {
         // One check each would take ten minutes.
         start(1, "--bcrypt-cost=10");
@@ -292,6 +297,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void logins_with_long_names_cannot_fill_the_heap() throws Exception {
         start(1, "--bcrypt-cost=12");
         // These keep the others waiting.
@@ -305,6 +311,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void the_audit_log_can_neither_be_flooded_by_strangers_nor_miss_a_written_key() throws Exception {
         Path file = folder.resolve("audit.log");
         UserClient app = start(1, "--audit-log=" + file);
@@ -326,6 +333,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void a_user_cannot_flush_the_audit_log_with_calls_that_take_no_rights() throws Exception {
         Path file = folder.resolve("audit.log");
         UserClient app = start(1, "--audit-log=" + file);
@@ -347,6 +355,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("long")
     void a_founder_reaches_its_discovery_cluster_with_tls_and_a_user() throws Exception {
         TestPki pki = new TestPki(folder.resolve("pki"));
         cluster = resources.register(LocalCluster.start(folder.resolve("data"), pki.flags("--bcrypt-cost=4")));

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The calls that etcd lacks, as any client may make them. {@link PermissionMatrixTest} has their permissions. */
 @Timeout(120)
+@Tag("core")
 class MultiplexTest {
     @TempDir
     private Path folder;

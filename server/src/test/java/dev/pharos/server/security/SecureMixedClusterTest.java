@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of etcd and Pharos with mutual TLS between the members, and with authentication enabled. */
 @Timeout(180)
-@Tag("nightly")
+@Tag("long")
 @Tag("etcd")
 class SecureMixedClusterTest {
     private static final String APP = "permType: READWRITE key: 'app/' range_end: 'app0'";

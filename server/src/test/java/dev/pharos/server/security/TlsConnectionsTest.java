@@ -6,6 +6,7 @@ import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.chaos.ProcessResources;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.hostile.ServiceQuality;
+import dev.pharos.testkit.selection.Campaigns;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.Socket;
@@ -33,10 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The threads that open the connections have the lowest priority. Real clients use the processors of other machines.
  */
-@Tag("nightly")
 @Timeout(900)
+@Tag("long")
+@Tag("campaign")
 class TlsConnectionsTest {
-    private static final int CONNECTIONS = Integer.getInteger("pharos.tls.connections", 500);
+    private static final int CONNECTIONS = Integer.getInteger("pharos.tls.connections", Campaigns.length(120, 500));
     private static final int HEAP_MIB = Integer.getInteger("pharos.tls.heap.mib", 128);
     private static final int THREADS = 8;
     private static final long PAUSE_NANOS = 2_000_000;

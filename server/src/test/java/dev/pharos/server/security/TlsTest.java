@@ -59,7 +59,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tries each TLS flag on each kind of port. */
 @Timeout(120)
-@Tag("long")
 class TlsTest {
     private enum Port {
         GRPC,
@@ -162,6 +161,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag("core")
     void only_valid_certificates_of_the_trusted_ca_are_accepted(String version) throws Exception {
         start();
         clientSettings = socket -> socket.setEnabledProtocols(new String[] {version});
@@ -202,6 +202,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void ghsa_6vch_a_handshake_that_stalls_or_never_starts_is_closed() throws Exception {
         start();
         List<Socket> stalled = new ArrayList<>();
@@ -217,6 +218,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag("long")
     void a_client_of_a_removed_ca_cannot_resume_its_session(String version) throws Exception {
         start();
         clientSettings = socket -> socket.setEnabledProtocols(new String[] {version});
@@ -260,6 +262,7 @@ class TlsTest {
 
     @ParameterizedTest
     @CsvSource({"--tls-min-version=TLS1.3,TLSv1.3,TLSv1.2", "--tls-max-version=TLS1.2,TLSv1.2,TLSv1.3"})
+    @Tag("long")
     void versions_can_be_excluded(String flag, String accepted, String rejected) throws Exception {
         start(flag);
 
@@ -270,6 +273,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void only_the_chosen_cipher_suites_are_offered() throws Exception {
         start("--cipher-suites=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305");
 
@@ -294,7 +298,6 @@ class TlsTest {
     }
 
     @Test
-    @Tag("nightly")
     void a_new_certificate_is_served_once_its_key_is_there_and_shows_in_the_metrics() throws Exception {
         start();
         Identity renewed = pki.authority().issue("renewed", List.of("127.0.0.1"), Duration.ofDays(3));
@@ -307,6 +310,8 @@ class TlsTest {
         for (Port port : Port.values()) {
             try (SSLSocket socket = connect(pki.client(pki.issue("app")).context(), port)) {
                 assertThat(socket.getSession().getPeerCertificates()).containsExactly(renewed.certificates());
+                // Otherwise, closing the socket waits until the server gives up on the silent connection.
+                socket.setSoTimeout(1);
             }
         }
         String series = "pharos_tls_certificate_expiry_timestamp_seconds{for=\"clients\",use=\"server\"} ";
@@ -320,6 +325,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("core")
     void one_port_serves_grpc_and_http_with_and_without_tls() throws Exception {
         String address = "127.0.0.1:" + FreePort.next();
         cluster = LocalCluster.start(
@@ -343,6 +349,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void members_with_generated_certificates_form_a_cluster_and_keep_them() throws Exception {
         cluster = LocalCluster.start(folder.resolve("data"), 2, "--auto-tls", "--peer-auto-tls");
         pki.replace("ca.pem", Files.readAllBytes(cluster.member(0).dataDir().resolve("fixtures/client/cert.pem")));
@@ -355,6 +362,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void members_call_each_other_with_their_separate_client_certificate() throws Exception {
         pki.write("dial", pki.issue("dial", "127.0.0.1"));
         // Connections come from 127.0.0.1, where this certificate would be rejected.
@@ -404,6 +412,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "Ed25519"})
+    @Tag("long")
     void other_kinds_of_keys_work(String algorithm) throws Exception {
         TestCertificate certificate = TestCertificate.create(folder, "other", algorithm, "ip:127.0.0.1");
         Identity identity = PemFiles.loadIdentity(certificate.file(), certificate.key());
@@ -422,6 +431,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void one_address_cannot_take_all_connections() throws Exception {
         start("--max-connections-per-address=1");
         SSLContext client = pki.client(pki.issue("app")).context();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there.
  */
 @Timeout(600)
-@Tag("nightly")
+@Tag("long")
 class CatchUpByLogTest {
     private static final String INSTALLED = "applied snapshot";
     private static final String SLOW_STORE = "beforeApplyOneEntryNormal";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests three members that keep little of their logs, so that a member that was down needs a snapshot. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(240)
-@Tag("nightly")
+@Tag("long")
 class CatchUpTest {
     private static final int MORE_THAN_IS_KEPT = 300;
     private static final String INSTALLED = "applied snapshot";

@@ -7,6 +7,7 @@ import dev.pharos.server.chaos.MemberProcess;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.SingleLeaseRenewal;
 import dev.pharos.server.chaos.TestServerProcess;
+import dev.pharos.testkit.process.Signals;
 import dev.pharos.wire.proto.etcdserverpb.HashKVRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
@@ -156,30 +157,13 @@ final class ClusterProcessMember implements AutoCloseable {
 
     void pause() {
         isPaused = true;
-        signal("STOP");
+        Signals.send("STOP", process.pid());
     }
 
     void resume() {
         if (isPaused) {
-            signal("CONT");
+            Signals.send("CONT", process.pid());
             isPaused = false;
-        }
-    }
-
-    private void signal(String signal) {
-        try {
-            int exit = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-            if (exit != 0) {
-                throw new AssertionError("kill -" + signal + " ended with " + exit);
-            }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(interruption);
         }
     }
 

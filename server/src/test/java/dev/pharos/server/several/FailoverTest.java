@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests three members, some of which are killed, stopped or paused. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(120)
-@Tag("long")
 class FailoverTest {
     private ProcessCluster cluster;
 
@@ -58,6 +57,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("core")
     void a_killed_leader_costs_no_acknowledged_write_and_catches_up_when_it_comes_back() {
         try (Writer writer = new Writer(cluster)) {
             writer.awaitMore(50);
@@ -73,6 +73,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_killed_follower_is_not_missed() {
         try (Writer writer = new Writer(cluster)) {
             ClusterProcessMember follower = cluster.follower();
@@ -124,6 +125,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void all_are_killed_and_started_again_and_nothing_is_lost() {
         try (Writer writer = new Writer(cluster)) {
             writer.awaitMore(100);
@@ -137,6 +139,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_leader_that_is_told_to_stop_hands_over_first() {
         ClusterProcessMember leader = cluster.leader();
         int exit = leader.process().terminate();
@@ -146,6 +149,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_follower_that_is_told_to_stop_has_nothing_to_hand_over() {
         ClusterProcessMember follower = cluster.follower();
         int exit = follower.process().terminate();
@@ -155,6 +159,7 @@ class FailoverTest {
 
     /** The read is in the socket of the paused leader, which reads it before it can learn that it was replaced. */
     @Test
+    @Tag("core")
     void rule_12_a_leader_that_was_paused_does_not_answer_what_was_true_before() throws Exception {
         ClusterProcessMember leader = cluster.leader();
         ClusterProcessMember other = cluster.follower();
@@ -190,6 +195,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void rule_9_7_an_isolated_member_serves_only_serializable_member_lists() {
         ClusterProcessMember alone = cluster.follower();
         cluster.runningBut(alone).forEach(member -> member.process().kill9());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
-@Tag("nightly")
+@Tag("long")
 class FullDiskTest {
     private static final int DISK_BYTES = 220 << 20;
     private static final long ROOM_LEFT = 16L << 20;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Adds, promotes, moves, removes and kills random members. The member list of each member must match the changes. */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 @Tag("campaign")
 class MembershipHistoryTest {
     private static final int STEPS = Campaigns.length(5, 40);

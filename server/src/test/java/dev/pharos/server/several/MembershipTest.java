@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the rules for membership changes, section 9 of the API contract. Each test leaves three voters. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(180)
-@Tag("nightly")
+@Tag("long")
 class MembershipTest {
     private static final String REMOVED = "the member has been permanently removed from the cluster";
 

@@ -103,7 +103,6 @@ class SwapBinaryTest {
     }
 
     @Test
-    @Tag("nightly")
     void a_separate_log_without_a_snapshot_is_taken_over_and_an_interruption_is_completed() throws IOException {
         Path log = folder.resolve("log");
         ClusterProcessMember member = cluster.make(Program.ETCD, "--wal-dir=" + log);
@@ -122,7 +121,6 @@ class SwapBinaryTest {
     }
 
     @Test
-    @Tag("nightly")
     void a_database_that_is_older_than_the_log_is_refused() throws IOException {
         ClusterProcessMember member = cluster.make(Program.ETCD, "--snapshot-count=20");
         fillAndKill(member);
@@ -136,7 +134,6 @@ class SwapBinaryTest {
     }
 
     @Test
-    @Tag("nightly")
     void a_cluster_is_swapped_member_by_member_while_a_client_writes() {
         List<ClusterProcessMember> members = Stream.generate(() -> cluster.make(Program.ETCD, "--snapshot-count=100"))
                 .limit(3)

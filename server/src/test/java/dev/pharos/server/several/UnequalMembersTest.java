@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests clusters whose members have different settings. */
 @Timeout(300)
-@Tag("nightly")
+@Tag("long")
 class UnequalMembersTest {
     private static final String FULL = "etcdserver: mvcc: database space exceeded";
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the v2 tree in clusters of Pharos and a real etcd. {@code -Dpharos.etcd=PROGRAM} selects the release. */
 @Timeout(240)
-@Tag("nightly")
+@Tag("long")
 @Tag("etcd")
 class V2MixedClusterTest {
     private static final String[] FLAGS = {

@@ -2,10 +2,8 @@ package dev.pharos.testservers;
 
 import dev.pharos.testkit.architecture.ArchitectureRules;
 import dev.pharos.testkit.architecture.PackageMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 final class ArchitectureTest {
     private static final PackageMap PACKAGES =
             PackageMap.of("dev.pharos.testservers").allow(PackageMap.ENTRANCE);

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /** Waits for conditions, generously, because the browser and the servers share few processors. */
 final class Await {
-    static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("pharos.await.seconds", 60));
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private Await() {}
 

@@ -12,11 +12,16 @@ public final class Signals {
      *
      * @throws IllegalStateException if that fails, for example because the process has ended
      */
-    public static void send(String signal, Process process) throws InterruptedException {
-        ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid());
+    public static void send(String signal, Process process) {
+        send(signal, process.pid());
+    }
+
+    /** Sends a signal to the process with this id. A shell does it, because minimal systems lack {@code /bin/kill}. */
+    public static void send(String signal, long pid) {
         try {
-            if (kill.start().waitFor() != 0) {
-                throw new IllegalStateException("could not send SIG" + signal + " to " + process);
+            Process kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + pid).start();
+            if (kill.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException("could not send SIG" + signal + " to process " + pid);
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

@@ -1,9 +1,7 @@
 package dev.pharos.testkit.architecture;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
 class TestkitArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.testkit")
             .allow("architecture")

@@ -32,13 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
  * A client writes at random, while members, the backup and a real S3 server are killed. Then restores to random
  * revisions must equal the cluster at those, and each round ends with a disaster that a {@link RecoveryJudge} watches.
  */
-@Tag("nightly")
+@Tag("long")
 @Tag("campaign")
-class RecoveryCampaignTest {
-    private static final int ROUNDS = Campaigns.length(2, 6);
+class RecoveryFaultsTest {
+    private static final int ROUNDS = Campaigns.length(1, 6);
     private static final long SEED = Campaigns.seed(1);
     private static final String BACKUP = "s3://backups/of/pharos";
-    private static final String LEASE_WAIT = " --lease-wait 15s";
+    private static final int LOCK_TTL_SECONDS = Campaigns.length(8, 15);
+    private static final String LEASE_WAIT = " --lease-wait " + LOCK_TTL_SECONDS + "s";
 
     @TempDir
     private Path folder;
@@ -69,7 +70,7 @@ class RecoveryCampaignTest {
             shell = opened;
             s3.variables().forEach(shell::set);
             run("bin/pharos cluster start");
-            try (RecoveryJudge judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(15))) {
+            try (RecoveryJudge judge = new RecoveryJudge(shell::connect, Duration.ofSeconds(LOCK_TTL_SECONDS))) {
                 for (int round = 0; round < ROUNDS; round++) {
                     run(". pharos-cluster/env; bin/pharos backup --once --to " + BACKUP + key);
                     Kv kv = judge.client().kv();
@@ -79,7 +80,7 @@ class RecoveryCampaignTest {
                     backup.destroyForcibly();
                     backup.onExit().join();
                     run(". pharos-cluster/env; bin/pharos backup --once --to " + BACKUP + key);
-                    for (int trial = 0; trial < 4; trial++) {
+                    for (int trial = 0; trial < Campaigns.length(2, 4); trial++) {
                         compare(trial == 0 ? last : random.nextLong(first, last), kv);
                     }
                     judge.beforeDisaster();
@@ -129,7 +130,8 @@ class RecoveryCampaignTest {
 
     /** Writes for some seconds, so that the backup stores something meanwhile. */
     private void write(Kv kv) {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(1000, 7000));
+        long end =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(1000, Campaigns.length(2500, 7000)));
         while (System.nanoTime() - end < 0) {
             String name = "config/" + random.nextInt(300);
             try {
