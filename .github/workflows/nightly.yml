@@ -1,0 +1,38 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "23 1 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  nightly:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    # The tests use Debian's packages. They mount small file systems, create namespaces, and kill processes.
+    container:
+      image: debian:bookworm
+      env:
+        LANG: C.UTF-8
+      options: --privileged --init --shm-size=4g
+    steps:
+      - run: apt-get -qq update && apt-get -qq install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/toolchain
+      - uses: actions/setup-go@v5
+        with:
+          go-version: stable
+          cache: false
+      # The container's user does not own the checkout.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/nightly
+      - if: always()
+        run: sed 's/^/    /' target/nightly/summary.txt >>"$GITHUB_STEP_SUMMARY"
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: nightly-logs
+          path: target/nightly/*.log
