@@ -25,6 +25,7 @@ final class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
     private static final Pattern CITATION = Pattern.compile("(?i)\\bscenarios? +(\\d+(?:(?:, | and | to )\\d+)*)");
+    private static final Pattern TEST_CLASS = Pattern.compile("`(\\w+Test)`");
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     @Test
@@ -63,20 +64,37 @@ final class DocumentsTest {
         assertThat(cited).isPositive();
     }
 
+    /** The page explains which test protects what, so it must not name a test that was renamed or deleted. */
+    @Test
+    void every_test_class_on_the_testing_page_exists() throws IOException {
+        List<String> existing = new ArrayList<>();
+        try (Stream<Path> paths = Files.walk(ROOT, 3)) {
+            for (Path sources : paths.filter(path -> path.endsWith("src")).toList()) {
+                filesBelow(sources, Integer.MAX_VALUE, "Test.java")
+                        .forEach(file ->
+                                existing.add(file.getFileName().toString().replace(".java", "")));
+            }
+        }
+        assertThat(found(TEST_CLASS, Files.readString(ROOT.resolve("docs/internals/testing.md"))))
+                .isNotEmpty()
+                .filteredOn(name -> !existing.contains(name))
+                .isEmpty();
+    }
+
     private static List<Path> documents() throws IOException {
         Set<Path> documents = new TreeSet<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("CHANGELOG.md")));
-        documents.addAll(markdownBelow(ROOT.resolve("docs"), Integer.MAX_VALUE));
-        documents.addAll(markdownBelow(ROOT.resolve(".github"), 1));
-        markdownBelow(ROOT, 3).stream()
+        documents.addAll(filesBelow(ROOT.resolve("docs"), Integer.MAX_VALUE, ".md"));
+        documents.addAll(filesBelow(ROOT.resolve(".github"), 1, ".md"));
+        filesBelow(ROOT, 3, ".md").stream()
                 .filter(file ->
                         file.endsWith("README.md") && !ROOT.relativize(file).startsWith("target"))
                 .forEach(documents::add);
         return List.copyOf(documents);
     }
 
-    private static List<Path> markdownBelow(Path folder, int depth) throws IOException {
+    private static List<Path> filesBelow(Path folder, int depth, String suffix) throws IOException {
         try (Stream<Path> files = Files.walk(folder, depth)) {
-            return files.filter(file -> file.toString().endsWith(".md")).toList();
+            return files.filter(file -> file.toString().endsWith(suffix)).toList();
         }
     }
 
