@@ -64,8 +64,8 @@ enum V2Tool {
             Prerequisites.program(INSTALLED.toString());
         }
         String program = this == OURS
-                ? "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" "
-                        + EtcdctlMain.class.getName()
+                ? "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' " + String.join(" ", TestJvm.NO_WARNINGS)
+                        + " -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" " + EtcdctlMain.class.getName()
                 : INSTALLED.toString();
         // Java can't pass arbitrary bytes as arguments, so printf makes the line from octal escapes.
         StringBuilder escaped = new StringBuilder();
