@@ -96,6 +96,10 @@ class SecureMixedClusterTest {
 
         moveLeader(etcd, pharos);
         addUserAndWrite(pharos.logIn("root"), "late");
+        if (EtcdProcess.version().startsWith("3.7.")) {
+            // etcd 3.7 doesn't join a cluster whose downgrade is still in progress.
+            pharos.logIn("root").call("Downgrade", "action: CANCEL");
+        }
         EtcdProcess joiner = startEtcd("joiner", addMember(pharos));
         UserClient joined = connect(joiner.endpoint());
 
@@ -257,6 +261,13 @@ class SecureMixedClusterTest {
     }
 
     private UserClient joinPharos(UserClient member, String... more) throws InterruptedException {
+        if (EtcdProcess.version().startsWith("3.7.")) {
+            // As the guide says, a cluster of 3.7 must first be set to 3.6.
+            member.logIn("root").call("Downgrade", "action: ENABLE version: '3.6'");
+            Await.until(
+                    "the cluster speaks 3.6",
+                    () -> processes.get(0).logText().matches("(?s).*updated cluster version[^\\n]*\"to\":\"3.6\".*"));
+        }
         String url = addMember(member);
         List<String> flags = enlist("pharos", url, more);
         flags.addAll(List.of("--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url));

@@ -2,11 +2,9 @@ package dev.pharos.server.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.Message;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
-import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -59,23 +57,6 @@ class MixedClusterTest {
         return cluster.make(program, flags);
     }
 
-    /** Pharos can only join a cluster of 3.7 after that was set to 3.6, as the guide says. */
-    private void foundAlone(ClusterProcessMember etcd) {
-        cluster.found(List.of(etcd));
-        if (EtcdProcess.version().startsWith("3.7.")) {
-            DowngradeRequest request = DowngradeRequest.newBuilder()
-                    .setAction(DowngradeRequest.DowngradeAction.ENABLE)
-                    .setVersion("3.6")
-                    .build();
-            Message unused = Await.answer(
-                    "the downgrade starts",
-                    () -> etcd.connection().maintenance().downgrade(request));
-            Await.until(
-                    "the cluster speaks 3.6",
-                    () -> PeerPage.version(etcd.peerUrl()).equals("3.6.0"));
-        }
-    }
-
     private void assertSharedWork() {
         for (ClusterProcessMember writer : cluster.members()) {
             String key = "shared/" + writer;
@@ -93,7 +74,7 @@ class MixedClusterTest {
     @Test
     void ours_joins_an_etcd_takes_the_lead_and_goes_on_alone_while_a_client_writes() {
         ClusterProcessMember etcd = etcd();
-        foundAlone(etcd);
+        cluster.foundForPharos(List.of(etcd));
         try (Writer writer = new Writer(cluster)) {
             writer.awaitMore(50);
             ClusterProcessMember ours = cluster.join(etcd, ours());
@@ -137,7 +118,7 @@ class MixedClusterTest {
     @Test
     void an_etcd_that_leads_sends_a_snapshot_to_ours() {
         ClusterProcessMember etcd = etcd("--snapshot-count=100");
-        foundAlone(etcd);
+        cluster.foundForPharos(List.of(etcd));
         long unused = PutBurst.through(etcd, MORE_THAN_ETCD_KEEPS, 100);
         ClusterProcessMember ours = cluster.join(etcd, ours());
         assertThat(ours.process().tail()).anyMatch(line -> line.contains("applied snapshot"));
@@ -170,7 +151,7 @@ class MixedClusterTest {
     @Tag("nightly")
     void three_etcds_are_exchanged_one_by_one_while_a_client_writes() {
         List<ClusterProcessMember> former = List.of(etcd(), etcd(), etcd());
-        cluster.found(former);
+        cluster.foundForPharos(former);
         try (Writer writer = new Writer(cluster)) {
             writer.awaitMore(50);
             for (ClusterProcessMember etcd : former) {

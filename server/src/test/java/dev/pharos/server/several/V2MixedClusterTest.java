@@ -140,7 +140,7 @@ class V2MixedClusterTest {
     void writes_are_refused_while_a_member_of_etcd_36_is_in_the_cluster() {
         Prerequisites.appliesOnlyIf(EtcdProcess.isAtLeast36(), "etcd before 3.6 applies v2 writes.");
         ClusterProcessMember etcd = cluster.make(Program.ETCD, FLAGS);
-        cluster.found(List.of(etcd));
+        cluster.foundForPharos(List.of(etcd));
         ClusterProcessMember ours = cluster.join(etcd, ours());
 
         assertThat(v2(ours).put("/keys/k", "value=v").body()).contains("v2 writes are refused while member");
