@@ -25,6 +25,11 @@ final class WalSummary implements RecordVisitor {
     }
 
     @Override
+    public void segment(SegmentName segment) {
+        lastIndex = Math.max(lastIndex, segment.firstIndex() - 1);
+    }
+
+    @Override
     public void identity(LogIdentity found) {
         if (identity != null && !identity.equals(found)) {
             throw new MalformedRecordException("the log of " + identity + " goes on as that of " + found);

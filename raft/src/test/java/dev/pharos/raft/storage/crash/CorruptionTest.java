@@ -3,9 +3,12 @@ package dev.pharos.raft.storage.crash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryId;
 import dev.pharos.raft.model.EntryType;
 import dev.pharos.raft.model.HardState;
+import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Payload;
+import dev.pharos.raft.model.Snapshot;
 import dev.pharos.raft.simulation.disk.SimDisk;
 import dev.pharos.raft.storage.MemberStorage;
 import dev.pharos.raft.storage.disk.DiskFile;
@@ -67,7 +70,24 @@ class CorruptionTest {
             member.persist(WalWrite.of(new HardState(2, 2, 5), List.of(change)));
             member.close();
         });
-        String segment = segments.get(0);
+        damageEachType(segments.get(0));
+    }
+
+    /** After the installation of a snapshot, only the head of the new segment has the vote. */
+    @Test
+    void a_hard_state_with_another_type_is_detected_in_the_head_of_a_segment() {
+        live(young -> {
+            ScriptedMember member = young.create();
+            member.append(new HardState(1, 0, 3), 1, 10, 10, 10);
+            member.install(
+                    new Snapshot(new EntryId(2, 100), Membership.ofVoters(1, 2, 3), Payload.utf8("state")),
+                    new HardState(2, 2, 100));
+            member.close();
+        });
+        damageEachType(segments.get(1));
+    }
+
+    private void damageEachType(String segment) {
         ByteBuffer log = ByteBuffer.wrap(workload.log.bytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
         for (int record = 0; log.getInt(record) != 0; record += 8 + log.getInt(record) + 7 & ~7) {
             int typeAt = record + 9;
