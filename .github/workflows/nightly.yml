@@ -13,11 +13,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 360
     # The tests use Debian's packages. They mount small file systems, create namespaces, and kill processes.
+    # The tests of the packages mount overlays in /tmp, which must not be an overlay itself.
     container:
       image: debian:bookworm
       env:
         LANG: C.UTF-8
-      options: --privileged --init --shm-size=4g
+      options: --privileged --init --shm-size=4g --volume /tmp
     steps:
       - run: apt-get -qq update && apt-get -qq install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
