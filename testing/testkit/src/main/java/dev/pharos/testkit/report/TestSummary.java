@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class TestSummary {
     private static final int SLOWEST = 5;
     private static final String NO_TEST =
-            "%nERROR: No test ran. Check the class names of -Dtest, and the selected tags \"%s\".%n";
+            "%nERROR: No test ran. Unless the build failed above, check the classes of -Dtest and the tags \"%s\".%n";
 
     private TestSummary() {}
 
