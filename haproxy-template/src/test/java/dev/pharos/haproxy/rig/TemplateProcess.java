@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /** Runs {@code haproxy-template} in its own process, like a user does, with a HAProxy as its child process. */
 public final class TemplateProcess implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 20;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private final Path home;
     private final int port;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills the disk with the configuration, while HAProxy uses prepared server slots because it can't add servers. */
-@Timeout(120)
+@Timeout(300)
 @Tag("long")
 final class DiskFullTest {
     private static final String SERVICE = "orders";

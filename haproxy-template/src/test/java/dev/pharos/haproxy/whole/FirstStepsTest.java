@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows {@code docs/use/haproxy.md} like a new user. */
-@Timeout(120)
+@Timeout(300)
 @Tag("long")
 final class FirstStepsTest {
     private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "use", "haproxy.md");

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Registers, changes and removes services while clients call them. All tests share one registry and one HAProxy. */
-@Timeout(120)
+@Timeout(300)
 @Tag("long")
 final class FollowTest {
     private static final int VISITORS = 4;

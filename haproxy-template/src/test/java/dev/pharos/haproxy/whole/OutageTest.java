@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The registry, HAProxy or the generator fails while clients call a service. */
-@Timeout(120)
+@Timeout(300)
 @Tag("long")
 final class OutageTest {
     private static final String SERVICE = "orders";

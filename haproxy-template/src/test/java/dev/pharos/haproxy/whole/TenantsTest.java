@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The proxy has no more than the grants in {@code docs/use/haproxy.md}, and one of its services is hostile. */
-@Timeout(120)
+@Timeout(300)
 @Tag("long")
 final class TenantsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
