@@ -76,7 +76,14 @@ final class ServerArchive {
             Files.deleteIfExists(archive);
             List<String> training = TestJvm.start("-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath, TRAINING);
             training.add(Files.createTempDirectory(root, "training").toString());
-            run(training, root);
+            try {
+                run(training, root);
+            } catch (IOException failure) {
+                // The training run has a deadline, which a busy machine can miss. A JVM ignores a missing archive.
+                System.getLogger(ServerArchive.class.getName())
+                        .log(System.Logger.Level.WARNING, "starting the servers without a class archive", failure);
+                Files.deleteIfExists(archive);
+            }
             Files.writeString(stamp, state);
         }
         return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off:stderr", "-cp", classPath);
