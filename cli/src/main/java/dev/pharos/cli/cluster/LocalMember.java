@@ -31,7 +31,9 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     private static final int LOG_TAIL_BYTES = 8192;
     private static final int LOG_TAIL_LINES = 5;
 
-    /** The index of the start time among the fields of {@code /proc/PID/stat} that follow the program's name. */
+    // Indexes among the fields of /proc/PID/stat that follow the program's name.
+    private static final int STATE = 0;
+    private static final int THREADS = 17;
     private static final int START_TIME = 19;
 
     /** A process that hasn't ended. */
@@ -160,14 +162,20 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
         try {
             String[] known = Files.readString(folder.resolve("pid")).strip().split(" ", -1);
             long pid = Long.parseLong(known[0]);
-            // A zombie has ended, although its id still exists.
             return stat(pid)
-                    .filter(fields ->
-                            known.length == 2 && fields[START_TIME].equals(known[1]) && !fields[0].equals("Z"))
-                    .map(fields -> new Running(pid, fields[0].equals("T")));
+                    .filter(fields -> known.length == 2 && fields[START_TIME].equals(known[1]) && !hasEnded(fields))
+                    .map(fields -> new Running(pid, fields[STATE].equals("T")));
         } catch (IOException | NumberFormatException neverStarted) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * The state is that of the first thread. A killed process keeps its sockets and file locks until its last thread
+     * has ended, which can be seconds later.
+     */
+    private static boolean hasEnded(String[] stat) {
+        return stat[STATE].equals("Z") && Integer.parseInt(stat[THREADS]) <= 1;
     }
 
     private static Optional<String[]> stat(long pid) {

@@ -95,15 +95,10 @@ final class MemberProcesses {
             }
         }
         for (LocalMember member : members) {
-            // The sockets of a killed process may outlive its first thread for a moment.
-            boolean wasRunning = member.isRunning();
             if (!ClusterCalls.await(END_TIMEOUT, () -> !member.isRunning())) {
                 throw new IllegalStateException(
                         member.name() + " does not end; 'pharos cluster kill " + member.name() + "' ends it");
             }
-            ClusterCalls.await(
-                    Duration.ofSeconds(wasRunning ? 2 : 0),
-                    () -> member.ports().stream().allMatch(LocalMember::isFree));
             out.accept(member.name() + result);
         }
     }
