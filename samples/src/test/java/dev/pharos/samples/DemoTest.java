@@ -8,7 +8,6 @@ import dev.pharos.testkit.selection.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -86,9 +85,7 @@ final class DemoTest {
     }
 
     private static Process demo(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(TestJvm.JAVA));
-        command.addAll(TestJvm.NO_WARNINGS);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Demo.class.getName()));
+        List<String> command = TestJvm.command(Demo.class.getName());
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }

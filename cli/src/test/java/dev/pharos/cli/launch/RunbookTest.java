@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.cli.launch.ClusterShell.Row;
 import dev.pharos.cli.launch.Launcher.Ended;
 import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
@@ -154,12 +153,7 @@ class RunbookTest {
                     .mapToObj(i -> "etcdctl --endpoints " + etcd.endpoint() + " put key" + i + " value" + i + "\n")
                     .reduce("", String::concat);
             follow(shell, put + "etcdctl --endpoints " + etcd.endpoint() + " put other one");
-            if (EtcdProcess.version().startsWith("3.7.")) {
-                // The runbook's first step. Debian's etcdctl is too old to have this command.
-                String curl = "curl -sf --noproxy '*' " + etcd.clientUrl();
-                follow(shell, curl + "/v3/maintenance/downgrade -d '{\"action\":\"ENABLE\",\"version\":\"3.6\"}'");
-                Await.until(() -> follow(shell, curl + "/version").contains("\"etcdcluster\":\"3.6.0\""));
-            }
+            EtcdProcess.downgradeForPharos(List.of(etcd.clientUrl()));
             for (String block : Runbook.cluster("Move from etcd while clients work")) {
                 follow(shell, block.replace("127.0.0.1:2379", etcd.endpoint()));
             }

@@ -57,12 +57,9 @@ final class EtcdctlProcessTest {
     }
 
     private ProcessBuilder builder(String line, String endpoint) {
-        String program = "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' " + String.join(" ", TestJvm.NO_WARNINGS)
-                + " -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" " + EtcdctlMain.class.getName() + " --endpoints "
-                + endpoint + " ";
+        String program = TestJvm.shellCommand(EtcdctlMain.class.getName()) + " --endpoints " + endpoint + " ";
         ProcessBuilder builder =
                 new ProcessBuilder("/bin/sh", "-c", line.replace("etcdctl ", program)).directory(directory.toFile());
-        builder.environment().put("TEST_CLASSES", System.getProperty("java.class.path"));
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
         return builder;
     }

@@ -63,17 +63,13 @@ enum V2Tool {
         if (this != OURS) {
             Prerequisites.program(INSTALLED.toString());
         }
-        String program = this == OURS
-                ? "'" + TestJvm.JAVA + "' '" + TestJvm.OPTIONS + "' " + String.join(" ", TestJvm.NO_WARNINGS)
-                        + " -XX:TieredStopAtLevel=1 -cp \"$TEST_CLASSES\" " + EtcdctlMain.class.getName()
-                : INSTALLED.toString();
+        String program = this == OURS ? TestJvm.shellCommand(EtcdctlMain.class.getName()) : INSTALLED.toString();
         // Java can't pass arbitrary bytes as arguments, so printf makes the line from octal escapes.
         StringBuilder escaped = new StringBuilder();
         line.chars().forEach(next -> escaped.append('\\').append(Integer.toOctalString(next)));
         ProcessBuilder builder = new ProcessBuilder(
                 "/bin/sh", "-c", "eval \"set -- $(printf '" + escaped + "')\"; exec " + program + " \"$@\"");
         builder.environment().keySet().removeIf(name -> name.contains("ETCD"));
-        builder.environment().put("TEST_CLASSES", System.getProperty("java.class.path"));
         builder.environment().putAll(environment);
         return builder.start();
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
-import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
@@ -75,19 +74,8 @@ final class ProcessCluster implements AutoCloseable {
     /** Starts a cluster of etcd that Pharos can join. A cluster of 3.7 must first be set to 3.6, as the guide says. */
     void foundForPharos(List<ClusterProcessMember> etcds) {
         found(etcds);
-        if (EtcdProcess.version().startsWith("3.7.")) {
-            DowngradeRequest request = DowngradeRequest.newBuilder()
-                    .setAction(DowngradeRequest.DowngradeAction.ENABLE)
-                    .setVersion("3.6")
-                    .build();
-            var unused = Await.answer(
-                    "the downgrade starts",
-                    () -> etcds.get(0).connection().maintenance().downgrade(request));
-            Await.until(
-                    "the cluster speaks 3.6",
-                    () -> etcds.stream()
-                            .allMatch(etcd -> PeerPage.version(etcd.peerUrl()).equals("3.6.0")));
-        }
+        EtcdProcess.downgradeForPharos(
+                etcds.stream().map(ClusterProcessMember::clientUrl).toList());
     }
 
     /** Adds a member to the member list of the cluster. */

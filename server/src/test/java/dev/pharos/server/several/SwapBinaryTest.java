@@ -3,7 +3,6 @@ package dev.pharos.server.several;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.Message;
 import dev.pharos.kvstore.apply.MembershipRules;
 import dev.pharos.kvstore.backend.BackendOptions;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -11,7 +10,6 @@ import dev.pharos.kvstore.offline.EtcdTakeover;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
-import dev.pharos.wire.proto.etcdserverpb.DowngradeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -172,15 +170,7 @@ class SwapBinaryTest {
         assertThatThrownBy(() -> takeOver(member)).hasMessageContaining("etcdctl downgrade enable 3.6");
         assertThat(member.dataDir().toFile().list()).containsExactly("member");
         member.restart();
-        DowngradeRequest request = DowngradeRequest.newBuilder()
-                .setAction(DowngradeRequest.DowngradeAction.ENABLE)
-                .setVersion("3.6")
-                .build();
-        Message unused = Await.answer(
-                "the downgrade starts", () -> member.connection().maintenance().downgrade(request));
-        cluster.members()
-                .forEach(each -> Await.until(
-                        "the cluster speaks 3.6",
-                        () -> PeerPage.version(each.peerUrl()).equals("3.6.0")));
+        EtcdProcess.downgradeForPharos(
+                cluster.members().stream().map(ClusterProcessMember::clientUrl).toList());
     }
 }

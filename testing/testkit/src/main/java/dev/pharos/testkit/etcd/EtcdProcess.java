@@ -1,5 +1,6 @@
 package dev.pharos.testkit.etcd;
 
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
 import dev.pharos.testkit.selection.Prerequisites;
 import java.io.IOException;
@@ -7,6 +8,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +95,33 @@ public final class EtcdProcess implements AutoCloseable {
     /** Returns whether the program is release 3.6 or later. */
     public static boolean isAtLeast36() {
         return version().matches("3\\.([6-9]|[1-9][0-9])\\..*");
+    }
+
+    /**
+     * Prepares a cluster for Pharos members as the migration guide describes: etcd 3.7 must be downgraded to 3.6. Does
+     * nothing for older releases.
+     *
+     * @param clientUrls of all members, which must need neither TLS nor a user
+     */
+    public static void downgradeForPharos(List<String> clientUrls) {
+        if (!version().startsWith("3.7.")) {
+            return;
+        }
+        HttpRequest downgrade = HttpRequest.newBuilder(URI.create(clientUrls.get(0) + "/v3/maintenance/downgrade"))
+                .POST(BodyPublishers.ofString("{\"action\":\"ENABLE\",\"version\":\"3.6\"}"))
+                .build();
+        Await.until("the downgrade starts", () -> responseTo(downgrade).contains("\"version\""));
+        for (String url : clientUrls) {
+            HttpRequest version =
+                    HttpRequest.newBuilder(URI.create(url + "/version")).build();
+            Await.until(url + " speaks 3.6", () -> responseTo(version).contains("\"etcdcluster\":\"3.6.0\""));
+        }
+    }
+
+    private static String responseTo(HttpRequest request) {
+        HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        return client.sendAsync(request, BodyHandlers.ofString()).join().body();
     }
 
     /**

@@ -39,6 +39,11 @@ public final class TestJvm {
         return command;
     }
 
+    /** Like {@link #command}, quoted for a shell. */
+    public static String shellCommand(String mainClass) {
+        return "'" + String.join("' '", command(mainClass)) + "'";
+    }
+
     /** Like {@link #command}, for the server, which starts faster so. */
     public static List<String> server(String... options) {
         List<String> command = start(options);

@@ -13,7 +13,7 @@ class TestkitArchitectureTest {
             .allow("port")
             .allow("await")
             .allow("selection")
-            .allow("etcd", "port", "selection")
+            .allow("etcd", "await", "port", "selection")
             .allow("disk", "selection")
             .allow("process")
             .allow("resource")
