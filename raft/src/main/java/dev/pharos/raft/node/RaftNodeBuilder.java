@@ -11,6 +11,7 @@ import dev.pharos.raft.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,7 +26,10 @@ public final class RaftNodeBuilder<R> {
     RaftOptions raftOptions = RaftOptions.defaults();
     NodeOptions nodeOptions = NodeOptions.defaults();
     Instrumentation instrumentation = new Instrumentation(new RaftObserver() {}, System::nanoTime);
-    RandomGenerator random = RandomGenerator.getDefault();
+
+    /** Not {@code RandomGenerator.getDefault()}, which JDK 17 cannot find from an isolated class loader. */
+    RandomGenerator random = new SplittableRandom();
+
     Duration tickInterval = Duration.ofMillis(100);
     private LogIdentity identity;
     private List<MembershipChange> founders = List.of();
