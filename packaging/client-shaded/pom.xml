@@ -148,13 +148,6 @@
                     <exclude>dev/pharos/client/internal/classpath/built-with.properties</exclude>
                   </excludes>
                 </filter>
-                <!-- gRPC uses only the message for the status. -->
-                <filter>
-                  <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
-                  <includes>
-                    <include>com/google/rpc/*</include>
-                  </includes>
-                </filter>
                 <filter>
                   <artifact>com.google.guava:*</artifact>
                   <excludes>
@@ -305,7 +298,6 @@
               <systemPropertyVariables>
                 <pharos.shaded.jar>${project.build.directory}/${project.build.finalName}.jar</pharos.shaded.jar>
                 <pharos.old.libraries>${project.build.directory}/old</pharos.old.libraries>
-                <pharos.local.repository>${settings.localRepository}</pharos.local.repository>
               </systemPropertyVariables>
             </configuration>
           </execution>

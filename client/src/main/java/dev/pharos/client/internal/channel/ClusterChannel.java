@@ -237,7 +237,7 @@ public final class ClusterChannel implements AutoCloseable {
 
     CompletableFuture<AuthenticatedConnection> acquireConnection(
             MethodDescriptor<?, ?> method, LeaderRequirement leaderRequirement) {
-        return method == AuthGrpc.getAuthenticateMethod()
+        return method.getFullMethodName().equals("etcdserverpb.Auth/Authenticate")
                 ? ConnectionAcquisition.acquire(
                         activeEndpoint, leaderRequirement, () -> CompletableFuture.completedFuture(NO_TOKEN))
                 : ConnectionAcquisition.acquire(activeEndpoint, leaderRequirement, authTokens::get);

@@ -30,7 +30,9 @@ final class ConnectionFactory {
         this.options = options;
         this.metrics = metrics;
         this.eventLoops = eventLoops;
-        this.tls = options.tls().map(ReloadingSslContext::new).orElse(null);
+        this.tls = options.tls().isPresent()
+                ? new ReloadingSslContext(options.tls().get())
+                : null;
     }
 
     GrpcConnection create(Endpoint endpoint) {
@@ -38,6 +40,7 @@ final class ConnectionFactory {
         NettyChannelBuilder builder = channelBuilder(endpoint)
                 .eventLoopGroup(eventLoops)
                 .directExecutor()
+                .withOption(ChannelOption.ALLOCATOR, HeapAllocator.INSTANCE)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, millis(options.connectTimeout()))
                 .maxInboundMessageSize(options.messageLimits().maxReceiveBytes())
                 .disableRetry();
