@@ -90,7 +90,7 @@ final class ConfigCommandsTest {
                 client,
                 application,
                 ConfigOptions.defaults()
-                        .withCacheFolder(folder.resolve("cache" + seen.size()))
+                        .withCacheDirectory(folder.resolve("cache" + seen.size()))
                         .withHealth(() -> days.get(days.size() - 1) != 13),
                 values -> values.getInt("days", 0) + values.getInt("extra", 0));
         config.addListener(days::add);

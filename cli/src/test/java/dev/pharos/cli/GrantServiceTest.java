@@ -76,7 +76,7 @@ final class GrantServiceTest {
                 DiscoveryClient provider = DiscoveryClient.of(orders, DiscoveryOptions.defaults());
                 DiscoveryClient caller = DiscoveryClient.of(shop, DiscoveryOptions.defaults());
                 Registration registration = provider.register(
-                        RegistrationRequest.of("orders").withHost("10.0.0.7").port("http", 80))) {
+                        RegistrationRequest.of("orders").withHost("10.0.0.7").withPort("http", 80))) {
             registration.awaitRegistered(TIMEOUT);
             assertThat(caller.service("orders").awaitPick(TIMEOUT).toString()).contains("10.0.0.7");
             shop.kv().put("locks/shop/a", "");

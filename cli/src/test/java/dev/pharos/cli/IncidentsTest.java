@@ -92,7 +92,7 @@ final class IncidentsTest {
 
     private Registration register(String id) throws InterruptedException {
         Registration registration = discovery.register(
-                RegistrationRequest.of("orders").withId(id).withHost("10.0.0.7").port("http", 80));
+                RegistrationRequest.of("orders").withId(id).withHost("10.0.0.7").withPort("http", 80));
         registration.awaitRegistered(TIMEOUT);
         return registration;
     }

@@ -18,6 +18,7 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.Internal;
+import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.ClaimResponse;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
@@ -64,7 +65,7 @@ public final class Client implements AutoCloseable {
         this.watchClient = new WatchClient(channel, kv.async(), namespace, dispatcher);
     }
 
-    /** Creates a client with the default options. */
+    /** Creates a client with the default options. An argument may list several endpoints, as in {@code a:1,b:2}. */
     public static Client connect(String... endpoints) {
         return builder().endpoints(List.of(endpoints)).build();
     }
@@ -160,13 +161,13 @@ public final class Client implements AutoCloseable {
     /**
      * Lets the server wait until a key is the oldest one of a queue. The future completes on the network thread.
      *
-     * @param queue its keys start with this name and a slash
      * @hidden
      */
     @Internal
-    public CompletableFuture<?> awaitTurn(String queue, String key, long createRevision) {
+    public CompletableFuture<?> awaitTurn(QueueMembership queue, String key, long createRevision) {
         TurnRequest request = TurnRequest.newBuilder()
-                .setName(namespace.addPrefix(Bytes.fromUtf8(queue)).toByteString())
+                .setName(namespace.addPrefix(queue.name()).toByteString())
+                .addAllParts(queue.parts().stream().map(Bytes::toByteString).toList())
                 .setKey(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString())
                 .setCreateRevision(createRevision)
                 .build();

@@ -52,12 +52,17 @@ public final class ClientBuilder {
     ClientBuilder() {}
 
     /**
-     * Adds endpoints.
+     * Adds endpoints. Each string may have several, separated by commas.
      *
      * @throws IllegalArgumentException if a text is not an address that {@link Endpoint#parse} accepts
      */
     public ClientBuilder endpoints(List<String> addresses) {
-        addresses.forEach(address -> endpoints.add(Endpoint.parse(address)));
+        for (String list : addresses) {
+            // The path of a socket may contain commas.
+            for (String address : list.split(list.startsWith("unix") ? ",(?=\\s*unixs?:)" : ",", -1)) {
+                endpoints.add(Endpoint.parse(address.strip()));
+            }
+        }
         return this;
     }
 

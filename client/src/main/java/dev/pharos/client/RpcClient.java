@@ -65,10 +65,14 @@ public final class RpcClient {
         return new WatchQueue(channel);
     }
 
+    /** @hidden */
+    @Internal
     public LockRpc locks() {
         return new LockRpc(channel);
     }
 
+    /** @hidden */
+    @Internal
     public ElectionRpc elections() {
         return new ElectionRpc(channel);
     }

@@ -19,6 +19,16 @@ final class ClientBuilderTest {
     }
 
     @Test
+    void one_string_may_list_several_endpoints() {
+        try (Client client = Client.connect("a:1,http://b:2, c:3", "unix:///run/a,b")) {
+            assertThat(client.endpoints())
+                    .map(Object::toString)
+                    .containsExactlyInAnyOrder("a:1", "http://b:2", "c:3", "unix:///run/a,b");
+        }
+        isRefused(() -> Client.connect("a:1,"), "host:port");
+    }
+
+    @Test
     void invalid_options_are_rejected_when_they_are_set() {
         isRefused(() -> Client.builder().build(), "no endpoint is given");
         isRefused(() -> Client.connect("localhost"), "host:port");

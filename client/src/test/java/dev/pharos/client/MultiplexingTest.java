@@ -11,6 +11,8 @@ import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.internal.QueueMembership;
+import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -107,7 +109,8 @@ final class MultiplexingTest {
         try (Client client = connect(Client.builder().namespace("app/"))) {
             client.kv().put("q/holder", "");
             long revision = client.kv().put("q/waiter", "").revision();
-            CompletableFuture<?> turn = client.awaitTurn("q", "q/waiter", revision);
+            CompletableFuture<?> turn =
+                    client.awaitTurn(new QueueMembership(Bytes.fromUtf8("q"), List.of()), "q/waiter", revision);
             client.kv().get("none");
             proxy.breakConnections();
             client.kv().get("none");

@@ -16,6 +16,7 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.AdvertisedAddress;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.registry.SiteShare;
@@ -101,14 +102,14 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
      * @param ttl how long a dead instance stays registered; whole seconds
      */
     public Registration register(String service, Duration ttl) {
-        return register(RegistrationRequest.of(service).ttl(ttl));
+        return register(RegistrationRequest.of(service).withTtl(ttl));
     }
 
     /** Registers this program with this port. */
     public Registration register(String service, int port, Duration ttl) {
         return register(RegistrationRequest.of(service)
-                .port(RegistrationRequest.MAIN_PORT, port)
-                .ttl(ttl));
+                .withPort(RegistrationRequest.MAIN_PORT, port)
+                .withTtl(ttl));
     }
 
     /** Registers an instance with all options. The instances of this client share a lease if their TTL is the same. */
@@ -146,7 +147,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         Optional<String> site = parts.matches() ? Optional.of(parts.group(2)) : Optional.empty();
         String name = site.isPresent() ? parts.group(1) : fullName;
         String prefix = keys.servicePrefix(name);
-        Optional<Path> file = options.cacheFolder().map(folder -> folder.resolve(fullName + ".services"));
+        Optional<Path> file = options.cacheDirectory().map(folder -> folder.resolve(fullName + ".services"));
         ServiceCatalog catalog = site.isEmpty()
                 ? ServiceCatalog.open(client, keys, prefix, options.selfPreservation(), file)
                 : ServiceCatalog.openSite(
@@ -182,14 +183,19 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         return new DiscoveryHealth(stats);
     }
 
-    /** Opens a catalog of all services. The caller closes it. */
+    /**
+     * Opens a catalog of all services. The caller closes it.
+     *
+     * @hidden
+     */
+    @Internal
     public ServiceCatalog catalog() {
         return ServiceCatalog.open(
                 client,
                 keys,
                 keys.rootPrefix(),
                 options.selfPreservation(),
-                options.cacheFolder().map(folder -> folder.resolve("all.services")));
+                options.cacheDirectory().map(folder -> folder.resolve("all.services")));
     }
 
     /** Returns the operations for operators; {@code bin/pharos services} is their command line. */

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param keys the key names in the registry
  * @param selfPreservation when instances are kept although the registry lost them
  * @param loadBalancer how instances are picked by default
- * @param cacheFolder where each watched service is cached, so that a program can start while the registry is
+ * @param cacheDirectory where each watched service is cached, so that a program can start while the registry is
  *     unavailable; the folder must exist and belong to this program alone
  * @param acks whether this consumer acknowledges draining instances
  * @param metrics receives the metrics
@@ -24,7 +24,7 @@ public record DiscoveryOptions(
         DiscoveryKeys keys,
         SelfPreservationOptions selfPreservation,
         LoadBalancerOptions loadBalancer,
-        Optional<Path> cacheFolder,
+        Optional<Path> cacheDirectory,
         DrainAcks acks,
         DiscoveryMetrics metrics,
         Optional<String> site) {
@@ -51,28 +51,28 @@ public record DiscoveryOptions(
     }
 
     public DiscoveryOptions withKeys(DiscoveryKeys other) {
-        return new DiscoveryOptions(other, selfPreservation, loadBalancer, cacheFolder, acks, metrics, site);
+        return new DiscoveryOptions(other, selfPreservation, loadBalancer, cacheDirectory, acks, metrics, site);
     }
 
     public DiscoveryOptions withSelfPreservation(SelfPreservationOptions other) {
-        return new DiscoveryOptions(keys, other, loadBalancer, cacheFolder, acks, metrics, site);
+        return new DiscoveryOptions(keys, other, loadBalancer, cacheDirectory, acks, metrics, site);
     }
 
     public DiscoveryOptions withLoadBalancer(LoadBalancerOptions other) {
-        return new DiscoveryOptions(keys, selfPreservation, other, cacheFolder, acks, metrics, site);
+        return new DiscoveryOptions(keys, selfPreservation, other, cacheDirectory, acks, metrics, site);
     }
 
-    public DiscoveryOptions withCacheFolder(Path folder) {
+    public DiscoveryOptions withCacheDirectory(Path folder) {
         return new DiscoveryOptions(keys, selfPreservation, loadBalancer, Optional.of(folder), acks, metrics, site);
     }
 
     public DiscoveryOptions withoutDrainAcks() {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheFolder, DrainAcks.OFF, metrics, site);
+        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheDirectory, DrainAcks.OFF, metrics, site);
     }
 
     /** Sets where metrics go; see {@code dev.pharos.discovery.metrics}. */
     public DiscoveryOptions withMetrics(DiscoveryMetrics recorder) {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheFolder, acks, recorder, site);
+        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheDirectory, acks, recorder, site);
     }
 
     public DiscoveryOptions withSite(String name) {
@@ -80,7 +80,7 @@ public record DiscoveryOptions(
                 keys,
                 selfPreservation,
                 loadBalancer,
-                cacheFolder,
+                cacheDirectory,
                 acks,
                 metrics,
                 Optional.of(new SiteKeys(name).site()));

@@ -43,7 +43,7 @@ final class DiscoveryClientTest {
     private final DiscoveryClient discovery;
     private final String service = "orders-" + UUID.randomUUID();
     private final RegistrationRequest request =
-            RegistrationRequest.of(service).withHost("10.0.0.7").port("http", 8080);
+            RegistrationRequest.of(service).withHost("10.0.0.7").withPort("http", 8080);
 
     DiscoveryClientTest(TestServer server) {
         client = Client.connect(server.endpoint());
@@ -78,7 +78,7 @@ final class DiscoveryClientTest {
     @Test
     void a_closed_registration_drains_until_all_consumers_have_noticed() {
         ServiceView view = discovery.service(service);
-        Registration registration = discovery.register(request.drainTimeout(Duration.ofMinutes(2)));
+        Registration registration = discovery.register(request.withDrainTimeout(Duration.ofMinutes(2)));
         SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.size() == 1);
         BlockingQueue<ServiceSnapshot> snapshots = new LinkedBlockingQueue<>();
         Subscription subscription = view.addListener((before, after) -> snapshots.add(after));
@@ -157,14 +157,14 @@ final class DiscoveryClientTest {
 
     @Test
     void a_registered_id_is_waited_for_or_taken_over() {
-        RegistrationRequest named = request.withId("the-one").drainTimeout(Duration.ZERO);
+        RegistrationRequest named = request.withId("the-one").withDrainTimeout(Duration.ZERO);
         try (Registration holder = discovery.register(named)) {
             holder.registered().join();
             Registration waiting = discovery.register(named.withHost("10.0.0.8"));
             BlockingQueue<RegistrationState> states = new LinkedBlockingQueue<>();
             waiting.addListener(states::add);
             try (Registration replacing =
-                    discovery.register(named.withHost("10.0.0.9").replacingExisting())) {
+                    discovery.register(named.withHost("10.0.0.9").withTakeOver())) {
                 replacing.registered().join();
                 ServiceView view = discovery.service(service);
                 assertThat(SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.size() == 1)
@@ -228,7 +228,7 @@ final class DiscoveryClientTest {
 
     @Test
     void a_closed_registration_cannot_be_updated() {
-        Registration registration = discovery.register(request.drainTimeout(Duration.ZERO));
+        Registration registration = discovery.register(request.withDrainTimeout(Duration.ZERO));
         registration.close();
         registration.close();
         assertThat(registration.state()).isEqualTo(RegistrationState.CLOSED);

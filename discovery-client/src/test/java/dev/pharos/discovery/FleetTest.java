@@ -17,12 +17,12 @@ import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.testservers.FaultInjectingProxy;
 import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,10 +33,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What programs cost a cluster of three members. */
 @Timeout(120)
@@ -45,13 +46,8 @@ final class FleetTest {
     /** Longer than the test may take, so a drain that ends wasn't ended by its timeout. */
     private static final Duration FOR_EVER = Duration.ofMinutes(10);
 
-    @RegisterExtension
-    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(3, "--unsafe-no-fsync");
-
     @AutoClose
     private final ResourceStack resources = new ResourceStack();
-
-    private final LocalCluster cluster = PHAROS.cluster();
 
     private final String service = "orders-" + UUID.randomUUID();
 
@@ -59,13 +55,21 @@ final class FleetTest {
 
     private final RegistrationRequest request = RegistrationRequest.of(service)
             .withHost("10.0.0.7")
-            .port("http", 8080)
-            .drainTimeout(FOR_EVER);
+            .withPort("http", 8080)
+            .withDrainTimeout(FOR_EVER);
 
     private final Client client =
             resources.push(Client.connect(cluster.member(0).endpoint()));
 
     private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(client));
+
+    @AutoClose
+    private static LocalCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory, 3, "--unsafe-no-fsync");
+    }
 
     private DiscoveryClient follow(String endpoint) {
         DiscoveryClient follower = resources.push(DiscoveryClient.connect(endpoint));
@@ -135,7 +139,7 @@ final class FleetTest {
         FaultInjectingProxy proxy =
                 resources.push(FaultInjectingProxy.forServer(cluster.member(1).endpoint()));
         DiscoveryClient silent = follow(proxy.endpoint());
-        silent.register(request.withId("silent").ttl(Duration.ofSeconds(2)).drainTimeout(Duration.ZERO))
+        silent.register(request.withId("silent").withTtl(Duration.ofSeconds(2)).withDrainTimeout(Duration.ZERO))
                 .registered()
                 .join();
         DiscoveryClient leaving = follow(cluster.member(2).endpoint());
@@ -186,7 +190,7 @@ final class FleetTest {
         program.service(service);
         awaitFollowers(1);
 
-        RegistrationRequest longer = request.ttl(Duration.ofSeconds(20));
+        RegistrationRequest longer = request.withTtl(Duration.ofSeconds(20));
         Registration first = program.register(longer.withId("first"));
         Registration second = resources.push(program.register(longer.withId("second")));
         first.registered().join();

@@ -79,8 +79,8 @@ final class ToStringTest {
                 DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
                 Registration registration = discovery.register(RegistrationRequest.of("orders")
                         .withHost("10.0.0.7")
-                        .port("http", 80)
-                        .drainTimeout(Duration.ZERO))) {
+                        .withPort("http", 80)
+                        .withDrainTimeout(Duration.ZERO))) {
             registration.awaitRegistered(Duration.ofMinutes(1));
             assertThat(registration).hasToString("Registration of orders/10.0.0.7:80 at 10.0.0.7:80: REGISTERED");
             ServiceView view = discovery.service("orders");

@@ -83,7 +83,7 @@ final class FailureMessageTest {
 
     @Test
     void a_barrier_says_why_its_state_is_unknown() {
-        assertExplained(() -> DistributedBarrier.of(client, "held").await(SHORT), "held");
+        assertExplained(() -> DistributedBarrier.of(client, "held").waitOnBarrier(SHORT), "held");
         assertExplained(() -> DistributedCountDownLatch.of(client, "left").await(SHORT), "left");
         assertExplained(() -> DistributedDoubleBarrier.of(session, "step", 2).enter(SHORT), "step");
     }

@@ -20,7 +20,7 @@ public final class SemaphoreSample {
             DistributedSemaphore printers = DistributedSemaphore.of(session, "printers", 2);
             try (LockHandle first = printers.acquire(Duration.ofSeconds(30));
                     LockHandle second = printers.acquire(Duration.ofSeconds(30))) {
-                System.out.println("two permits acquired: " + (first.isHeldSafely() && second.isHeldSafely()));
+                System.out.println("two permits acquired: " + (first.isHeld() && second.isHeld()));
                 System.out.println(
                         "a third must wait: " + printers.asLock(1).tryAcquire().isEmpty());
             }

@@ -10,7 +10,9 @@ import java.util.Properties;
  * The release of Pharos that runs, as the build has written it into the jar.
  *
  * @param commit the abbreviated Git commit, with {@code -dirty} if files differed from it; empty if it is unknown
+ * @hidden
  */
+@Internal
 public record BuildInfo(String version, String commit) {
     private static final BuildInfo CURRENT = read();
 

@@ -52,11 +52,11 @@ public record ServiceDefinition(RegistrationRequest request, List<HealthCheck> c
                 .withHost(fields.text("host").orElse(defaults.host()))
                 .withWeight(fields.number("weight").orElse(ServiceInstance.DEFAULT_WEIGHT))
                 .withAttributes(attributes(fields, defaults.attributes()))
-                .ttl(fields.duration("ttl").orElse(DEFAULT_TTL))
-                .replacingExisting();
+                .withTtl(fields.duration("ttl").orElse(DEFAULT_TTL))
+                .withTakeOver();
         request = fields.text("id").map(request::withId).orElse(request);
         for (Map.Entry<String, Integer> port : ports(fields).entrySet()) {
-            request = request.port(port.getKey(), port.getValue());
+            request = request.withPort(port.getKey(), port.getValue());
         }
         ServiceInstance instance = validate(request);
         // The check goes to the address that others get, so it also fails if the program only listens on loopback.

@@ -82,8 +82,12 @@ final class ConfigStore {
     /** Returns how many instances of a service are registered; 0 if the user may not know. */
     long registered(String service) {
         try {
-            return kv.get(Get.prefix(cluster.keys().typePrefix(service, DiscoveryKeys.KeyType.INSTANCE))
-                            .countOnly())
+            return kv
+                    .get(Get.prefix(cluster.keys().typePrefix(service, DiscoveryKeys.KeyType.INSTANCE))
+                            .keysOnly())
+                    .keyValues()
+                    .stream()
+                    .filter(pair -> cluster.keys().parse(pair.key()).isPresent())
                     .count();
         } catch (IllegalArgumentException | CallFailedException unknown) {
             return 0;

@@ -79,7 +79,7 @@ final class RecoveryJudge implements AutoCloseable {
                         do {
                             LockSupport.parkNanos(50_000_000);
                         } while (keepsLock
-                                && handle.isHeldSafely()
+                                && handle.isHeld()
                                 && !Thread.currentThread().isInterrupted());
                     }
                 }
@@ -92,11 +92,11 @@ final class RecoveryJudge implements AutoCloseable {
     }
 
     private synchronized void onAcquired(LockHandle handle) {
-        if (handle.isHeldSafely()) {
+        if (handle.isHeld()) {
             if (handle.fencingToken() <= token) {
                 violations.add("the token " + handle.fencingToken() + " follows " + token);
             }
-            if (holder != null && holder.isHeldSafely()) {
+            if (holder != null && holder.isHeld()) {
                 violations.add("the holders of " + token + " and " + handle.fencingToken() + " overlap");
             }
             holder = handle;
@@ -111,7 +111,7 @@ final class RecoveryJudge implements AutoCloseable {
     }
 
     private synchronized boolean isHeld() {
-        return holder != null && holder.isHeldSafely();
+        return holder != null && holder.isHeld();
     }
 
     /** Waits for another holder and for the watcher, and checks all that has happened so far. */

@@ -1,5 +1,6 @@
 package dev.pharos.client.internal;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import io.grpc.Status;
@@ -53,6 +54,27 @@ public final class Futures {
             throw aborted;
         } catch (ExecutionException failed) {
             throw toRuntimeException(failed.getCause());
+        }
+    }
+
+    /** Waits for the result even if the thread is interrupted. The thread keeps its interrupt status. */
+    public static <A> A awaitUninterruptibly(CompletableFuture<A> future) {
+        rejectTransportThread();
+        try {
+            return Uninterruptibles.getUninterruptibly(future);
+        } catch (ExecutionException failed) {
+            throw toRuntimeException(failed.getCause());
+        }
+    }
+
+    /** Like {@link #awaitUninterruptibly(CompletableFuture)}, but returns after the timeout, without cancelling. */
+    public static void awaitUninterruptibly(CompletableFuture<?> future, Duration timeout) {
+        try {
+            Uninterruptibles.getUninterruptibly(future, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            throw toRuntimeException(failed.getCause());
+        } catch (TimeoutException late) {
+            // The future continues without this thread.
         }
     }
 

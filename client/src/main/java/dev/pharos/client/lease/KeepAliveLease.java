@@ -3,6 +3,7 @@ package dev.pharos.client.lease;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.metrics.ClientMeter;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.text.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -158,6 +159,18 @@ public final class KeepAliveLease implements AutoCloseable {
         notifiers.add(notifier);
         notifier.schedule();
         return () -> notifiers.remove(notifier);
+    }
+
+    /**
+     * Reports the lease as lost now, and leaves it to expire. Unlike a revocation, that gives holders of locks their
+     * usual time to stop.
+     *
+     * @hidden
+     */
+    @Internal
+    public void abandon() {
+        markLost(LeaseLossReason.ABANDONED);
+        renewalService.refresh(this);
     }
 
     /** Stops renewing the lease and leaves it to expire, or to another client. Closing it then has no effect. */

@@ -7,7 +7,9 @@ public enum LeaseLossReason {
     /** No renewal succeeded within the TTL, so the lease may have expired. */
     NOT_RENEWED_IN_TIME("no server renewed it in time"),
     /** The servers reject renewals because the user lacks permission for a key that is bound to the lease. */
-    RENEWAL_REJECTED("the servers reject its renewal: the user lacks permission for a key that is bound to it");
+    RENEWAL_REJECTED("the servers reject its renewal: the user lacks permission for a key that is bound to it"),
+    /** A write got no response, and the client could not make sure that it has no effect later. The log says why. */
+    ABANDONED("the client gave it up, because a write got no response and its fence key could not be written");
 
     private final String description;
 

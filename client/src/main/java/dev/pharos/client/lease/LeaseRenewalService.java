@@ -96,6 +96,11 @@ public final class LeaseRenewalService implements AutoCloseable {
         return metrics;
     }
 
+    /** Notifies the listeners of a lease whose state has changed between two scheduled checks. */
+    void refresh(KeepAliveLease lease) {
+        scheduler.execute(() -> lease.refresh(now()));
+    }
+
     void remove(KeepAliveLease lease) {
         scheduler.execute(() -> renewalScheduler.remove(lease));
     }

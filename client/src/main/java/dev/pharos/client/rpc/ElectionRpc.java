@@ -16,7 +16,12 @@ import dev.pharos.wire.proto.v3electionpb.ResignResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The gRPC methods of etcd's Election service. A candidate is identified by its lease. */
+/**
+ * The gRPC methods of etcd's Election service. A candidate is identified by its lease.
+ *
+ * @hidden
+ */
+@Internal
 public final class ElectionRpc {
     private final ClusterChannel channel;
 

@@ -56,7 +56,10 @@ import org.pcollections.HashTreePMap;
  * other sites that get its calls now; see {@link ServiceSnapshot#sites}.
  *
  * <p>Thread-safe. Updates are applied one at a time, guarded by this object's monitor.
+ *
+ * @hidden
  */
+@Internal
 public final class ServiceCatalog implements AutoCloseable {
     private static final long RECHECK_SECONDS = 1;
 

@@ -216,7 +216,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
 
     /** Keys have random names, so the session can be used again at once. */
     private static void end(SharedSessions.Use used, Collection<PersistentKey> itsKeys) {
-        itsKeys.forEach(PersistentKey::retire);
+        itsKeys.forEach(PersistentKey::closeAsync);
         used.end(CompletableFuture.completedFuture(null));
     }
 
@@ -232,7 +232,7 @@ public final class ConsumerAckReporter implements AutoCloseable {
         ConsumerAck ack = writesKeys ? acks.get(prefix) : null;
         PersistentKey key = keys.get(prefix);
         if (ack == null) {
-            Optional.ofNullable(keys.remove(prefix)).ifPresent(PersistentKey::retire);
+            Optional.ofNullable(keys.remove(prefix)).ifPresent(PersistentKey::closeAsync);
         } else if (key != null) {
             key.update(ack.encode());
         } else {

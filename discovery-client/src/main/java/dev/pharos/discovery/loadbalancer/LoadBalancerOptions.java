@@ -27,7 +27,7 @@ public record LoadBalancerOptions(
         return new LoadBalancerOptions(filter.and(condition), zone, outlierDetection, slowStart);
     }
 
-    public LoadBalancerOptions preferZone(String name) {
+    public LoadBalancerOptions withPreferredZone(String name) {
         return new LoadBalancerOptions(filter, name, outlierDetection, slowStart);
     }
 

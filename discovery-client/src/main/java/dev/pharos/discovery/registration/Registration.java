@@ -114,9 +114,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         }
         Bytes keyBytes = Bytes.fromUtf8(keyName);
         Bytes value = published.encode();
-        this.key = request.takesOver()
-                ? PersistentKey.takeOver(session, keyBytes, value)
-                : PersistentKey.start(session, keyBytes, value);
+        this.key = PersistentKey.start(
+                session, keyBytes, value, request.takesOver(), keys.fencePrefix(instance.service()));
         this.metrics = RegistrationMetrics.start(metrics, instance.service());
         key.addListener(this::onKeyChange);
         key.onRefusalChange(this::notifyListeners);
@@ -147,7 +146,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         AddressDetector detector = AddressDetector.of(client.endpoints());
         DetectedAddress address = detector.detect(request);
         RegistrationRequest complete = address.port()
-                .map(number -> request.port(RegistrationRequest.MAIN_PORT, number))
+                .map(number -> request.withPort(RegistrationRequest.MAIN_PORT, number))
                 .orElse(request);
         Registration registration = new Registration(client, sessions, keys, complete, address, metrics);
         if (complete.isPortWanted()) {
@@ -397,9 +396,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             drain(mode);
         }
         sessionSubscription.close();
-        CompletableFuture<Void> released = key.retire();
         key.close();
-        sessionUse.end(released);
+        sessionUse.end(key.closeAsync());
     }
 
     /**

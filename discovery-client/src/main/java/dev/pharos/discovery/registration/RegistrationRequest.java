@@ -20,9 +20,9 @@ import java.util.UUID;
  *
  * <pre>{@code
  * RegistrationRequest.of("orders")
- *         .port("http", 8080)
+ *         .withPort("http", 8080)
  *         .withAttributes(InstanceAttributes.EMPTY.withZone("a"))
- *         .checks(HealthCheck.http("http://127.0.0.1:8080/health"))
+ *         .withChecks(HealthCheck.http("http://127.0.0.1:8080/health"))
  * }</pre>
  *
  * @param id by default {@code HOST:PORT} with the main port. No other program can listen there, so an instance that is
@@ -77,7 +77,7 @@ public record RegistrationRequest(
     }
 
     /** Adds a port. The first one is the main port. */
-    public RegistrationRequest port(String name, int number) {
+    public RegistrationRequest withPort(String name, int number) {
         Map<String, Integer> more = new LinkedHashMap<>(ports);
         more.put(name, number);
         return new RegistrationRequest(service, id, host, more, attributes, weight, status, options);
@@ -100,7 +100,7 @@ public record RegistrationRequest(
     }
 
     /** Sets how long a dead instance stays registered; whole seconds. */
-    public RegistrationRequest ttl(Duration duration) {
+    public RegistrationRequest withTtl(Duration duration) {
         return withOptions(new RegistrationOptions(
                 duration,
                 options.drainTimeout(),
@@ -110,13 +110,13 @@ public record RegistrationRequest(
     }
 
     /** Sets how long a closed registration waits at most until all consumers have noticed. */
-    public RegistrationRequest drainTimeout(Duration duration) {
+    public RegistrationRequest withDrainTimeout(Duration duration) {
         return withOptions(new RegistrationOptions(
                 options.ttl(), duration, options.idConflictPolicy(), options.missingPortPolicy(), options.checks()));
     }
 
     /** Takes the id over if another program has registered it. */
-    public RegistrationRequest replacingExisting() {
+    public RegistrationRequest withTakeOver() {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
                 options.drainTimeout(),
@@ -137,7 +137,7 @@ public record RegistrationRequest(
     }
 
     /** Sets the health checks. The instance gets calls only while they pass. */
-    public RegistrationRequest checks(HealthCheck... checks) {
+    public RegistrationRequest withChecks(HealthCheck... checks) {
         return withOptions(new RegistrationOptions(
                 options.ttl(),
                 options.drainTimeout(),

@@ -13,7 +13,6 @@ import dev.pharos.discovery.model.DiscoveryException.Reason;
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testservers.FaultInjectingProxy;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -31,10 +30,11 @@ import java.util.stream.IntStream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Errors say why no instance can be called. */
@@ -46,12 +46,16 @@ final class AvailabilityDiagnosisTest {
     private static final String MAINTENANCE =
             "{\"host\":\"10.0.0.1\",\"ports\":{\"http\":80},\"status\":\"maintenance\"}";
 
-    @RegisterExtension
-    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
-
-    private final LocalCluster cluster = PHAROS.cluster();
     private final Client client = Client.connect(cluster.endpoint());
     private final DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
+
+    @AutoClose
+    private static LocalCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory);
+    }
 
     @AfterEach
     void stop() {
@@ -197,8 +201,8 @@ final class AvailabilityDiagnosisTest {
     }
 
     @Test
-    void calls_wait_for_the_registry_if_all_cached_instances_are_unavailable(@TempDir Path cacheFolder) {
-        DiscoveryOptions cachingOptions = DiscoveryOptions.defaults().withCacheFolder(cacheFolder);
+    void calls_wait_for_the_registry_if_all_cached_instances_are_unavailable(@TempDir Path cacheDirectory) {
+        DiscoveryOptions cachingOptions = DiscoveryOptions.defaults().withCacheDirectory(cacheDirectory);
         put("resting", "a", MAINTENANCE);
         try (DiscoveryClient first = DiscoveryClient.of(client, cachingOptions)) {
             SnapshotWaiter.awaitSnapshot(first.service("resting"), snapshot -> snapshot.size() == 1);
@@ -218,8 +222,8 @@ final class AvailabilityDiagnosisTest {
     }
 
     @Test
-    void cached_instances_do_not_hide_an_unreachable_registry(@TempDir Path cacheFolder) {
-        DiscoveryOptions cachingOptions = DiscoveryOptions.defaults().withCacheFolder(cacheFolder);
+    void cached_instances_do_not_hide_an_unreachable_registry(@TempDir Path cacheDirectory) {
+        DiscoveryOptions cachingOptions = DiscoveryOptions.defaults().withCacheDirectory(cacheDirectory);
         put("idling", "a", MAINTENANCE);
         try (DiscoveryClient first = DiscoveryClient.of(client, cachingOptions)) {
             SnapshotWaiter.awaitSnapshot(first.service("idling"), snapshot -> snapshot.size() == 1);

@@ -146,7 +146,7 @@ final class SiteFailoverTest {
         settings("b", "failover:'a,b,c','min-instances':4");
 
         awaitShares(view, 50L, 25L, 0L, 25L);
-        Map<String, Double> picks = picks(view.balancer(view.options().preferZone("z")));
+        Map<String, Double> picks = picks(view.balancer(view.options().withPreferredZone("z")));
         assertThat(picks).containsOnlyKeys("near", "a1@a", "c1@c");
         assertThat(picks.get("near")).isCloseTo(0.5, within(0.03));
         assertThat(picks.get("a1@a")).isCloseTo(0.25, within(0.03));
@@ -239,7 +239,7 @@ final class SiteFailoverTest {
     @Test
     void a_program_that_starts_without_the_registry_knows_the_other_site_from_its_files(@TempDir Path folder) {
         settings("b", "failover:'a'");
-        DiscoveryOptions options = DiscoveryOptions.defaults().withCacheFolder(folder);
+        DiscoveryOptions options = DiscoveryOptions.defaults().withCacheDirectory(folder);
         try (DiscoveryClient first = DiscoveryClient.of(client, options)) {
             first.service("orders").ready().join();
         }

@@ -88,9 +88,9 @@ final class FaultsTest {
                 .mapToObj(number -> discovery.register(RegistrationRequest.of(SERVICE)
                         .withId("i" + number)
                         .withHost("10.0.0." + number)
-                        .port("http", 80)
-                        .ttl(ttl)
-                        .drainTimeout(Duration.ZERO)))
+                        .withPort("http", 80)
+                        .withTtl(ttl)
+                        .withDrainTimeout(Duration.ZERO)))
                 .toList();
     }
 

@@ -65,9 +65,9 @@ final class OutagesTest {
         return discovery.register(RegistrationRequest.of(SERVICE)
                 .withId(id)
                 .withHost("10.0.0.1")
-                .port("http", 80)
-                .ttl(Duration.ofSeconds(2))
-                .drainTimeout(Duration.ZERO));
+                .withPort("http", 80)
+                .withTtl(Duration.ofSeconds(2))
+                .withDrainTimeout(Duration.ZERO));
     }
 
     private static CompletableFuture<Void> whenState(RegistrationState expected, Registration registration) {
@@ -191,8 +191,8 @@ final class OutagesTest {
 
     @Test
     void a_program_that_starts_without_the_registry_uses_its_cache() throws IOException {
-        Path cacheFolder = Files.createDirectory(folder.resolve("copies"));
-        DiscoveryOptions options = DiscoveryOptions.defaults().withCacheFolder(cacheFolder);
+        Path cacheDirectory = Files.createDirectory(folder.resolve("copies"));
+        DiscoveryOptions options = DiscoveryOptions.defaults().withCacheDirectory(cacheDirectory);
         Registration a = register(discovery, "a");
         try (DiscoveryClient first = DiscoveryClient.of(client, options)) {
             SnapshotWaiter.awaitAvailable(first.service(SERVICE), Set.of("a"));

@@ -23,9 +23,9 @@ final class RegisteringProgram {
                 .mapToObj(number -> discovery.register(RegistrationRequest.of(arguments[0])
                         .withId("i" + number)
                         .withHost("10.0.0." + number)
-                        .port("http", 80)
-                        .ttl(Duration.ofSeconds(2))
-                        .drainTimeout(Duration.ofMillis(200))))
+                        .withPort("http", 80)
+                        .withTtl(Duration.ofSeconds(2))
+                        .withDrainTimeout(Duration.ofMillis(200))))
                 .toList();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             registrations.parallelStream().forEach(Registration::close);

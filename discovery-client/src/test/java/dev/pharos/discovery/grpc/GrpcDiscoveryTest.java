@@ -15,7 +15,6 @@ import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.wire.registry.InstanceAttributes;
@@ -31,6 +30,7 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -39,23 +39,20 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Tag("long")
 final class GrpcDiscoveryTest {
-    @RegisterExtension
-    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
-
     @AutoClose
     private final ResourceStack resources = new ResourceStack();
 
-    private final LocalCluster cluster = PHAROS.cluster();
     private final String service = "orders-" + UUID.randomUUID();
     private final Client client = resources.push(Client.connect(cluster.endpoint()));
     private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
@@ -64,6 +61,14 @@ final class GrpcDiscoveryTest {
                     .withLoadBalancer(LoadBalancerOptions.defaults()
                             .withSlowStart(Duration.ZERO)
                             .withOutlierDetection(new OutlierDetectionOptions(3, Duration.ofMinutes(10), 0.5)))));
+
+    @AutoClose
+    private static LocalCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory);
+    }
 
     private TestGrpcServer serve(String name) throws IOException {
         return serve(name, 0);
@@ -75,9 +80,9 @@ final class GrpcDiscoveryTest {
 
     private Registration register(TestGrpcServer server, InstanceAttributes attributes) {
         RegistrationRequest request =
-                RegistrationRequest.of(service).withHost("127.0.0.1").port("grpc", server.port());
+                RegistrationRequest.of(service).withHost("127.0.0.1").withPort("grpc", server.port());
         Registration registration =
-                discovery.register(request.withAttributes(attributes).drainTimeout(Duration.ofMinutes(1)));
+                discovery.register(request.withAttributes(attributes).withDrainTimeout(Duration.ofMinutes(1)));
         registration.registered().join();
         return resources.push(registration);
     }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class HealthPublicationTest {
     private static final RegistrationRequest REQUEST = RegistrationRequest.of("orders")
             .withHost("127.0.0.1")
-            .port("http", 8080)
-            .drainTimeout(Duration.ZERO);
+            .withPort("http", 8080)
+            .withDrainTimeout(Duration.ZERO);
     private static final String KEY = DiscoveryKeys.defaults().key("orders", KeyType.INSTANCE, "127.0.0.1:8080");
 
     @TempDir
@@ -85,7 +85,8 @@ final class HealthPublicationTest {
         try (LocalCluster cluster = LocalCluster.start(folder);
                 Client client = Client.connect(cluster.endpoint());
                 DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
-                Registration registration = discovery.register(REQUEST.checks(HealthCheck.reported("cache", report)))) {
+                Registration registration =
+                        discovery.register(REQUEST.withChecks(HealthCheck.reported("cache", report)))) {
             Await.until(() -> client.kv()
                     .get(KEY)
                     .filter(HealthPublicationTest::hasReason)

@@ -13,7 +13,6 @@ import dev.pharos.discovery.model.InstanceFilters;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testkit.resource.ResourceStack;
 import dev.pharos.wire.registry.InstanceAttributes;
 import java.io.IOException;
@@ -25,23 +24,21 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class DiscoveryHttpClientTest {
-    @RegisterExtension
-    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
-
     @AutoClose
     private final ResourceStack resources = new ResourceStack();
 
-    private final LocalCluster cluster = PHAROS.cluster();
     private final String service = "orders-" + UUID.randomUUID();
     private final Client client = resources.push(Client.connect(cluster.endpoint()));
     private final DiscoveryClient discovery = resources.push(DiscoveryClient.of(
@@ -52,6 +49,14 @@ final class DiscoveryHttpClientTest {
                             .withOutlierDetection(OutlierDetectionOptions.disabled()))));
     private final DiscoveryHttpClient http = DiscoveryHttpClient.wrap(HttpClient.newHttpClient(), discovery);
 
+    @AutoClose
+    private static LocalCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory);
+    }
+
     private TestHttpServer serve(String name) throws IOException {
         return resources.push(new TestHttpServer(name));
     }
@@ -59,9 +64,9 @@ final class DiscoveryHttpClientTest {
     private Registration register(int port, InstanceAttributes attributes) {
         RegistrationRequest registrationRequest = RegistrationRequest.of(service)
                 .withHost("127.0.0.1")
-                .port("http", port)
+                .withPort("http", port)
                 .withAttributes(attributes);
-        Registration registration = discovery.register(registrationRequest.drainTimeout(Duration.ofMinutes(1)));
+        Registration registration = discovery.register(registrationRequest.withDrainTimeout(Duration.ofMinutes(1)));
         registration.registered().join();
         discovery.service(service).syncAsync().join();
         return resources.push(registration);

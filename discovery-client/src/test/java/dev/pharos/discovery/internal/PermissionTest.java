@@ -104,8 +104,8 @@ final class PermissionTest {
                         .isEqualTo(Reason.PERMISSION_DENIED);
                 RegistrationRequest request = RegistrationRequest.of("orders")
                         .withHost("10.0.0.7")
-                        .port("http", 80)
-                        .drainTimeout(Duration.ZERO);
+                        .withPort("http", 80)
+                        .withDrainTimeout(Duration.ZERO);
                 Registration registration = discovery.register(request);
                 assertThatThrownBy(() -> registration.awaitRegistered(Duration.ofMillis(1)))
                         .hasMessageContaining("waited 1 ms for orders/10.0.0.7:80 to be registered")

@@ -148,7 +148,7 @@ final class ServiceLoadBalancerTest {
 
     @Test
     void the_preferred_zone_gets_the_calls_that_it_can_take() {
-        ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults().preferZone("near"));
+        ServiceLoadBalancer balancer = balancer(LoadBalancerOptions.defaults().withPreferredZone("near"));
         assertThat(shares(balancer, LoadBalancingStrategy.weightedRandom())).containsOnlyKeys("a", "b");
         snapshot = snapshot.with(B.withStatus(InstanceStatus.MAINTENANCE));
         Map<String, Double> shares = shares(balancer, LoadBalancingStrategy.weightedRandom());

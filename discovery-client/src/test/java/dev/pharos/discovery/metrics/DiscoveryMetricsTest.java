@@ -14,28 +14,35 @@ import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.loadbalancer.OutlierDetectionOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
-import dev.pharos.server.embedded.LocalClusterExtension;
+import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.wire.internal.ConsumerAck;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 final class DiscoveryMetricsTest {
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    @RegisterExtension
-    static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(1);
+    @AutoClose
+    private final Client client = Client.connect(cluster.endpoint());
 
     @AutoClose
-    private final Client client = Client.connect(PHAROS.cluster().endpoint());
+    private static LocalCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory);
+    }
 
     private void add(String service, int instances) {
         for (int i = 0; i < instances; i++) {
@@ -125,8 +132,8 @@ final class DiscoveryMetricsTest {
         try (DiscoveryClient discovery = DiscoveryClient.of(client, options)) {
             Registration registration = discovery.register(RegistrationRequest.of("offered")
                     .withHost("10.0.0.1")
-                    .port("http", 80)
-                    .drainTimeout(Duration.ZERO));
+                    .withPort("http", 80)
+                    .withDrainTimeout(Duration.ZERO));
             await(registry, DiscoveryMeter.REGISTERED, 1);
             await(registry, DiscoveryMeter.PENDING, 0);
             registration.close();

@@ -126,12 +126,14 @@ final class AddressDetectorTest {
         listen(ONE_INTERFACE, 8080);
         assertThat(detect(RegistrationRequest.of("orders")))
                 .isEqualTo(new DetectedAddress("10.0.0.5", Optional.of(8080), ""));
-        assertThat(detect(RegistrationRequest.of("orders").port("http", 8080)).host())
+        assertThat(detect(RegistrationRequest.of("orders").withPort("http", 8080))
+                        .host())
                 .isEqualTo("10.0.0.5");
         listen(LOOPBACK, 9090);
-        assertThat(detect(RegistrationRequest.of("orders").port("http", 9090)).host())
+        assertThat(detect(RegistrationRequest.of("orders").withPort("http", 9090))
+                        .host())
                 .isEqualTo("127.0.0.1");
-        assertThat(detect(REMOTE.port("http", 8080)).host()).isEqualTo("10.0.0.7");
+        assertThat(detect(REMOTE.withPort("http", 8080)).host()).isEqualTo("10.0.0.7");
     }
 
     @Test
@@ -149,7 +151,7 @@ final class AddressDetectorTest {
         assertThat(withoutProc.detect(REMOTE).problem()).contains("does not show");
         settings.put("PORT", "8080");
         assertThat(withoutProc.detect(REMOTE).port()).contains(8080);
-        assertThat(withoutProc.detect(REMOTE.port("http", 80)).problem()).isEmpty();
+        assertThat(withoutProc.detect(REMOTE.withPort("http", 80)).problem()).isEmpty();
     }
 
     @Test

@@ -32,7 +32,7 @@ final class DiskFullTest {
         return RegistrationRequest.of(SERVICE)
                 .withId(server.name())
                 .withHost("127.0.0.1")
-                .port("http", server.port());
+                .withPort("http", server.port());
     }
 
     @Test

@@ -72,7 +72,7 @@ final class FirstStepsTest {
             Registration shop = discovery.register(RegistrationRequest.of("shop")
                     .withId("a")
                     .withHost("127.0.0.1")
-                    .port("http", server.port()));
+                    .withPort("http", server.port()));
             process.awaitServers("shop", Set.of("a"));
             try (TestHttpClient client = new TestHttpClient(port)) {
                 assertThat(client.get("/")).isEqualTo("open");

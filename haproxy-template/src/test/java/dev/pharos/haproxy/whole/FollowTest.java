@@ -119,8 +119,8 @@ final class FollowTest {
         return RegistrationRequest.of(name)
                 .withId(server.name())
                 .withHost("127.0.0.1")
-                .port("http", server.port())
-                .drainTimeout(Duration.ZERO);
+                .withPort("http", server.port())
+                .withDrainTimeout(Duration.ZERO);
     }
 
     @Test
@@ -128,7 +128,7 @@ final class FollowTest {
         try (Registration first = discovery.register(offer(a))) {
             process.awaitServers(service, Set.of("a"));
             try (Traffic traffic = Traffic.start(process.port(), service, VISITORS)) {
-                Registration second = discovery.register(offer(b).drainTimeout(Duration.ofSeconds(2)));
+                Registration second = discovery.register(offer(b).withDrainTimeout(Duration.ofSeconds(2)));
                 process.awaitServers(service, Set.of("a", "b"));
                 second.close();
                 b.close();
@@ -142,7 +142,7 @@ final class FollowTest {
 
     @Test
     void a_deregistered_service_is_removed_completely() throws Exception {
-        Registration first = discovery.register(offer(a).drainTimeout(Duration.ofMinutes(1)));
+        Registration first = discovery.register(offer(a).withDrainTimeout(Duration.ofMinutes(1)));
         process.awaitServers(service, Set.of("a"));
         // It drains until HAProxy's update is acknowledged.
         first.close();

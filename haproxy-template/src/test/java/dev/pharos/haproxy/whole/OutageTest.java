@@ -80,8 +80,8 @@ final class OutageTest {
         return RegistrationRequest.of(SERVICE)
                 .withId(server.name())
                 .withHost("127.0.0.1")
-                .port("http", server.port())
-                .drainTimeout(Duration.ZERO);
+                .withPort("http", server.port())
+                .withDrainTimeout(Duration.ZERO);
     }
 
     @AfterAll
@@ -181,7 +181,7 @@ final class OutageTest {
     }
 
     private static void seeAnotherServer() throws InterruptedException {
-        try (Registration second = discovery.register(offer(B).drainTimeout(Duration.ofSeconds(2)))) {
+        try (Registration second = discovery.register(offer(B).withDrainTimeout(Duration.ofSeconds(2)))) {
             process.awaitServers(SERVICE, Set.of("a", "b"));
             assertThat(second.instance().id()).isEqualTo("b");
         }

@@ -44,8 +44,8 @@ final class SitesTest {
                     .register(RegistrationRequest.of(SERVICE)
                             .withId(server.name())
                             .withHost("127.0.0.1")
-                            .port("http", server.port())
-                            .ttl(TTL));
+                            .withPort("http", server.port())
+                            .withTtl(TTL));
         }
     }
 

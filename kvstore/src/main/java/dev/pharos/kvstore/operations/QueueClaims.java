@@ -224,8 +224,10 @@ public final class QueueClaims {
         }
 
         private void commit() {
-            Bytes cancellation = key(QueueFolders.CANCELLATIONS, Bytes.fromByteString(request.getToken()));
-            TxnRequest.Builder txn = TxnRequest.newBuilder().addCompare(hasModRevision(cancellation, 0));
+            Bytes fence = key(QueueFolders.FENCES, Bytes.fromUtf8("lease-" + Long.toHexString(request.getLease())));
+            TxnRequest.Builder txn = TxnRequest.newBuilder()
+                    .addCompare(hasModRevision(fence, request.getFenceRevision() + 1).toBuilder()
+                            .setResult(Compare.CompareResult.LESS));
             taken.forEach(item -> addClaim(txn, item));
             after(kv.txn(txn.build()), result -> {
                 if (result.getSucceeded()) {

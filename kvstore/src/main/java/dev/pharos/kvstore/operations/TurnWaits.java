@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,12 @@ public final class TurnWaits implements ChangeBatchListener {
 
     private static final long BUSY_MILLIS = 100;
 
-    /** A key in a queue. The same key with another create revision belongs to another contender. */
-    public record Contender(KeyRange queue, Bytes key, long createRevision) {}
+    /**
+     * A key in a queue. The same key with another create revision belongs to another contender.
+     *
+     * @param isInQueue says which keys of the range the contender waits for
+     */
+    public record Contender(KeyRange queue, Predicate<Bytes> isInQueue, Bytes key, long createRevision) {}
 
     /** Guarded by {@code this}. */
     private final Map<SubRevision, Set<Wait>> sleeping = new HashMap<>();
@@ -228,7 +233,9 @@ public final class TurnWaits implements ChangeBatchListener {
             IndexCursor keys = view.cursor(contender.queue());
             while (keys.nextLive()) {
                 long created = keys.createRevision();
-                if (created < contender.createRevision() && (found == null || created > found.createRevision())) {
+                if (created < contender.createRevision()
+                        && (found == null || created > found.createRevision())
+                        && contender.isInQueue().test(keys.key())) {
                     found = keys.entry();
                 }
             }

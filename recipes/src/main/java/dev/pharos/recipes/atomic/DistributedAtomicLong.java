@@ -8,14 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * A distributed counter: a {@code long} that many programs change atomically. It starts at 0.
+ * A distributed counter: a {@code long} that many programs change atomically. It starts at 0. The methods have the names of Apache Curator's recipe, but they retry until they succeed, and return plain values.
  *
  * <pre>{@code
- * long ticket = DistributedAtomicLong.at(client, "app/tickets").incrementAndGet();
+ * long ticket = DistributedAtomicLong.of(client, "app/tickets").increment();
  * }</pre>
  *
  * <p><b>Guarantee.</b> Each change is applied exactly once, even if servers fail or a response is lost, and no two
- * calls of {@link #incrementAndGet} return the same number.
+ * calls of {@link #increment} return the same number.
  *
  * <p><b>Limits.</b> As for {@link DistributedAtomicValue}. All writes go to one key, so hundreds of programs that count
  * all the time slow each other down. Threads that share one object don't; their changes are combined into one write.
@@ -60,21 +60,46 @@ public final class DistributedAtomicLong {
      * @return the new value
      * @throws ArithmeticException if the new value would overflow; nothing is written then
      */
-    public long addAndGet(long number) {
-        return Futures.await(addAndGetAsync(number));
+    public long add(long number) {
+        return Futures.await(addAsync(number));
     }
 
-    /** Asynchronous variant of {@link #addAndGet}. */
-    public CompletableFuture<Long> addAndGetAsync(long number) {
+    /** Asynchronous variant of {@link #add}. */
+    public CompletableFuture<Long> addAsync(long number) {
         return value.updateAndGetAsync(0L, old -> Math.addExact(old, number));
     }
 
     /** Adds one. No other call returns the same number. */
-    public long incrementAndGet() {
-        return addAndGet(1);
+    public long increment() {
+        return add(1);
     }
 
-    /** Sets the counter to 0. */
+    /** Subtracts one, and returns the new value. */
+    public long decrement() {
+        return add(-1);
+    }
+
+    /** Subtracts a number, and returns the new value; see {@link #add}. */
+    public long subtract(long number) {
+        return value.updateAndGet(0L, old -> Math.subtractExact(old, number));
+    }
+
+    /** Sets the counter if it has the expected value, and returns whether it had. */
+    public boolean compareAndSet(long expected, long newValue) {
+        return value.setIf(current -> current.orElse(0L) == expected, newValue);
+    }
+
+    /** Sets the counter if its key doesn't exist, and returns whether it did so. */
+    public boolean initialize(long initialValue) {
+        return value.initialize(initialValue);
+    }
+
+    /** Sets the counter, whatever its value is. */
+    public void forceSet(long newValue) {
+        value.forceSet(newValue);
+    }
+
+    /** Sets the counter to 0, by deleting its key. */
     public void reset() {
         value.delete();
     }

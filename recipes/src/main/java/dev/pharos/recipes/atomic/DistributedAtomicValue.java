@@ -98,6 +98,31 @@ public final class DistributedAtomicValue<T> {
                         : CompletableFuture.completedFuture(false));
     }
 
+    /** Writes the value if the current one equals the expected one, and returns whether it did. */
+    public boolean compareAndSet(T expected, T value) {
+        return setIf(Optional.of(expected)::equals, value);
+    }
+
+    /** Writes the value if there is none, and returns whether it did so. */
+    public boolean initialize(T value) {
+        return setIfRevision(0, value);
+    }
+
+    /** Writes the value, whatever the current one is. */
+    public void forceSet(T value) {
+        compute(old -> Optional.of(value));
+    }
+
+    /** The function may run several times; its last run is the one that counts. */
+    boolean setIf(Predicate<Optional<T>> isExpected, T value) {
+        AtomicBoolean matched = new AtomicBoolean();
+        compute(current -> {
+            matched.set(isExpected.test(current));
+            return matched.get() ? Optional.of(value) : current;
+        });
+        return matched.get();
+    }
+
     /**
      * Computes the new value from the old one. Concurrent changes through the same object are combined into one write,
      * and others see only its result.
@@ -173,19 +198,15 @@ public final class DistributedAtomicValue<T> {
      */
     public boolean awaitValue(Predicate<Optional<VersionedValue<T>>> condition, Duration timeout)
             throws InterruptedException {
-        AtomicBoolean received = new AtomicBoolean();
-        Predicate<Optional<VersionedValue<T>>> recording = value -> {
-            received.set(true);
-            return condition.test(value);
-        };
-        boolean isMatched = Timeouts.await(timeout, () -> awaitValueAsync(recording));
-        if (!isMatched && !received.get()) {
-            Timeouts.requireReachable(
-                    key.client(),
-                    key.key(),
-                    "no value of " + key.key() + " was received within " + DurationText.of(timeout));
+        if (Timeouts.await(timeout, () -> awaitValueAsync(condition))) {
+            return true;
         }
-        return isMatched;
+        // The watch may not have started yet, or may have lost its server.
+        try {
+            return condition.test(Futures.awaitInterruptibly(getAsync()));
+        } catch (CallFailedException failure) {
+            throw failure.withContext("no value of " + key.key() + " was received within " + DurationText.of(timeout));
+        }
     }
 
     /** Completes with the first value that matches the condition, which may be the current one. */

@@ -1,5 +1,6 @@
 package dev.pharos.recipes.barrier;
 
+import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
@@ -11,8 +12,11 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.SessionLostException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * One participation in a double barrier: the key, from before it is written until it is certainly deleted, and its
@@ -24,20 +28,14 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
         return group.waitersPrefix() + name;
     }
 
-    /**
-     * Writes the key, unless a group is inside. If the response is lost, the key either exists afterwards or will never
-     * be written: a write that is applied late, after the key was deleted, is refused.
-     */
+    /** Writes the key, unless a group is inside. When the future has succeeded, no late request can write the key. */
     CompletableFuture<BarrierView> join() {
-        String refusalKey = group.key() + "/refused/" + name;
-        Txn join = Txn.when(Compare.absent(group.readyKey()), Compare.absent(refusalKey))
+        WriteFence fence = group.session().newFence(List.of(group.key() + "/fence/"));
+        Txn join = Txn.when(Compare.absent(group.readyKey()), Compare.absent(key()))
                 .then(Put.of(key(), "").withLease(lease.id()))
                 .then(view())
                 .otherwise(view());
-        Txn refuse = Txn.of(Put.of(refusalKey, "").withLease(lease.id())).then(view());
-        return commit(join)
-                .exceptionallyCompose(lost -> commitWithRetries(refuse))
-                .thenApply(BarrierView::of);
+        return retry(() -> fence.send(lease.id(), join)).thenApply(BarrierView::of);
     }
 
     CompletableFuture<BarrierView> readView() {
@@ -54,21 +52,19 @@ record BarrierParticipant(BarrierGroup group, KeepAliveLease lease, String name)
 
     /** Commits an idempotent transaction, and retries until it is answered. */
     CompletableFuture<TxnResult> commitWithRetries(Txn txn) {
-        CompletableFuture<RetryResult<TxnResult>> response =
-                RetryingCall.start(group.session().client(), () -> true, () -> commit(txn));
+        return retry(() -> group.session().client().kv().async().send(txn));
+    }
+
+    private CompletableFuture<TxnResult> retry(Supplier<CompletableFuture<TxnResult>> request) {
+        Client client = group.session().client();
+        CompletableFuture<RetryResult<TxnResult>> response = RetryingCall.start(
+                client, () -> true, () -> explainFailure(client.dispatcher().dispatch(request.get())));
         return Futures.propagateCancellation(response, response.thenApply(RetryResult::value));
     }
 
-    /** Sends the transaction once. A failure after the end of the lease is reported as its loss. */
-    private CompletableFuture<TxnResult> commit(Txn txn) {
-        return group.session()
-                .client()
-                .kv()
-                .async()
-                .commit(txn)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        lease.remaining().isZero()
-                                ? group.leaseLostException()
-                                : SessionLostException.causeOf(failure)));
+    /** A failure after the end of the lease is reported as its loss. */
+    private CompletableFuture<TxnResult> explainFailure(CompletableFuture<TxnResult> response) {
+        return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                lease.remaining().isZero() ? group.leaseLostException() : SessionLostException.causeOf(failure)));
     }
 }

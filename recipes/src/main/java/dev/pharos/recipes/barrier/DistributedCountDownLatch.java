@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * the count reaches zero.
  *
  * <pre>{@code
- * DistributedCountDownLatch done = DistributedCountDownLatch.at(client, "app/import");
+ * DistributedCountDownLatch done = DistributedCountDownLatch.of(client, "app/import");
  * done.trySetCount(3);      // one program; a second call changes nothing
  * done.countDown();         // each of three others
  * done.await(ONE_HOUR);     // any program that waits for them

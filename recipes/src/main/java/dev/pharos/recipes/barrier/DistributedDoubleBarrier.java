@@ -1,6 +1,7 @@
 package dev.pharos.recipes.barrier;
 
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * complete, and {@code leave} when all have left. It works like Apache Curator's recipe of the same name.
  *
  * <pre>{@code
- * DistributedDoubleBarrier step = DistributedDoubleBarrier.at(session, "app/step", 5);
+ * DistributedDoubleBarrier step = DistributedDoubleBarrier.of(session, "app/step", 5);
  * if (step.enter(ONE_MINUTE)) {
  *     work();
  *     step.leave(ONE_HOUR);
@@ -73,6 +74,10 @@ public final class DistributedDoubleBarrier {
      */
     public boolean enter(Duration timeout) throws InterruptedException {
         long nanos = Timeouts.toNanos(timeout);
+        if (group.session().state() == LeaseState.LOST) {
+            // A new session gets its first lease, however short the timeout is.
+            Futures.awaitInterruptibly(group.session().tryLeaseAsync().exceptionally(failure -> null));
+        }
         BarrierEntry entry = begin();
         try {
             Optional<Long> opened = Futures.awaitInterruptibly(entry.opened()
@@ -154,7 +159,12 @@ public final class DistributedDoubleBarrier {
      * @throws IllegalStateException if this participant isn't inside
      */
     public boolean leave(Duration timeout) throws InterruptedException {
-        return Timeouts.await(timeout, this::leaveAsync);
+        boolean haveAllLeft = Timeouts.await(timeout, this::leaveAsync);
+        if (!haveAllLeft) {
+            String context = "the barrier " + group.key() + " was not left within " + DurationText.of(timeout);
+            Timeouts.requireReachable(group.session().client(), Bytes.fromUtf8(group.readyKey()), context);
+        }
+        return haveAllLeft;
     }
 
     /**

@@ -9,14 +9,14 @@ import java.util.function.BooleanSupplier;
 /**
  * The options of a {@link SharedConfig}.
  *
- * @param folder the prefix of the keys; {@code config/} by default
+ * @param prefix the prefix of the keys; {@code config/} by default
  * @param profiles whose files override the others, a later one an earlier one
- * @param cacheFolder where the last good copy is kept; {@code ~/.pharos/config} by default
+ * @param cacheDirectory where the last good copy is kept; {@code ~/.pharos/config} by default
  * @param timeout how long the start waits for servers that are slow to answer; 30 seconds by default
  * @param health whether the program works. It is asked every second while the program is a canary
  */
 public record ConfigOptions(
-        String folder, List<String> profiles, Optional<Path> cacheFolder, Duration timeout, BooleanSupplier health) {
+        String prefix, List<String> profiles, Optional<Path> cacheDirectory, Duration timeout, BooleanSupplier health) {
     public ConfigOptions {
         profiles = List.copyOf(profiles);
     }
@@ -25,23 +25,23 @@ public record ConfigOptions(
         return new ConfigOptions("config/", List.of(), Optional.empty(), Duration.ofSeconds(30), () -> true);
     }
 
-    public ConfigOptions withFolder(String prefix) {
-        return new ConfigOptions(prefix, profiles, cacheFolder, timeout, health);
+    public ConfigOptions withPrefix(String newPrefix) {
+        return new ConfigOptions(newPrefix, profiles, cacheDirectory, timeout, health);
     }
 
     public ConfigOptions withProfiles(String... names) {
-        return new ConfigOptions(folder, List.of(names), cacheFolder, timeout, health);
+        return new ConfigOptions(prefix, List.of(names), cacheDirectory, timeout, health);
     }
 
-    public ConfigOptions withCacheFolder(Path path) {
-        return new ConfigOptions(folder, profiles, Optional.of(path), timeout, health);
+    public ConfigOptions withCacheDirectory(Path path) {
+        return new ConfigOptions(prefix, profiles, Optional.of(path), timeout, health);
     }
 
     public ConfigOptions withTimeout(Duration time) {
-        return new ConfigOptions(folder, profiles, cacheFolder, time, health);
+        return new ConfigOptions(prefix, profiles, cacheDirectory, time, health);
     }
 
     public ConfigOptions withHealth(BooleanSupplier isHealthy) {
-        return new ConfigOptions(folder, profiles, cacheFolder, timeout, isHealthy);
+        return new ConfigOptions(prefix, profiles, cacheDirectory, timeout, isHealthy);
     }
 }

@@ -70,7 +70,7 @@ public final class SharedConfig<T> implements AutoCloseable {
         if (application.isEmpty()) {
             throw new IllegalArgumentException("the name of an application must not be empty; use one such as orders");
         }
-        ConfigFolder folder = new ConfigFolder(options.folder());
+        ConfigFolder folder = new ConfigFolder(options.prefix());
         List<ConfigScope> scopes =
                 ConfigScope.all(folder, List.of("application", application), options.profiles(), ",");
         Function<SortedMap<String, ConfigEntry>, T> bind =
@@ -78,7 +78,7 @@ public final class SharedConfig<T> implements AutoCloseable {
         ConfigFollower follower = new ConfigFollower(
                 client,
                 Optional.of(ConfigFollower.copyFile(
-                        options.cacheFolder(),
+                        options.cacheDirectory(),
                         application,
                         client.endpoints(),
                         List.of(client.namespace().prefix().toHex(), scopes))));

@@ -8,7 +8,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +38,6 @@ final class BackgroundCampaign {
 
     /** Completes when this is closed and doesn't lead any more; fails when the session has ended. */
     private final CompletableFuture<Void> end = new CompletableFuture<>();
-
-    /** The create revision of the candidate's key; 0 before it is written. */
-    private final AtomicLong createRevision = new AtomicLong();
 
     /** The current campaign, or the next one. Whoever can cancel it ends this. */
     private CompletableFuture<Leadership> campaign = new CompletableFuture<>();
@@ -101,8 +97,7 @@ final class BackgroundCampaign {
                 end.complete(null);
                 return;
             }
-            createRevision.set(0);
-            started = election.campaignAsync(id, createRevision::set);
+            started = election.campaignAsync(id);
             campaign = started;
         }
         started.whenComplete((leadership, failure) -> {
@@ -166,9 +161,12 @@ final class BackgroundCampaign {
         return end.copy();
     }
 
-    /** Throws the reason if the candidate's key couldn't be written within the timeout. */
-    void requireCandidacy(Duration time) {
-        election.requireCandidacy(createRevision.get(), time);
+    Election election() {
+        return election;
+    }
+
+    String id() {
+        return id;
     }
 
     /** Ends the campaign, or the leadership after its current work. Idempotent. */

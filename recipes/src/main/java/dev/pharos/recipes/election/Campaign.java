@@ -2,12 +2,13 @@ package dev.pharos.recipes.election;
 
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 
 /**
  * Waits in the queue of an election until first, and enters it again when the position is lost while the session
@@ -20,23 +21,19 @@ final class Campaign {
 
     private final ContenderQueue queue;
     private final String value;
-    private final LongConsumer entered;
-    private final CompletableFuture<HeadPosition> elected = new CompletableFuture<>();
+    private final WaitLimit limit;
+    private final CompletableFuture<Optional<HeadPosition>> elected = new CompletableFuture<>();
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
-    private Campaign(ContenderQueue queue, String value, LongConsumer entered) {
+    private Campaign(ContenderQueue queue, String value, WaitLimit limit) {
         this.queue = queue;
         this.value = value;
-        this.entered = entered;
+        this.limit = limit;
     }
 
-    /**
-     * Starts the campaign. Cancelling the future deletes the key.
-     *
-     * @param entered called with the create revision of each key that the candidate writes
-     */
-    static CompletableFuture<HeadPosition> start(ContenderQueue queue, String value, LongConsumer entered) {
-        Campaign campaign = new Campaign(queue, value, entered);
+    /** Starts the campaign, which ends with empty if others lead at the limit. Cancelling it deletes the key. */
+    static CompletableFuture<Optional<HeadPosition>> start(ContenderQueue queue, String value, WaitLimit limit) {
+        Campaign campaign = new Campaign(queue, value, limit);
         campaign.enterQueue();
         return campaign.elected;
     }
@@ -45,19 +42,19 @@ final class Campaign {
         if (elected.isDone()) {
             return;
         }
-        CompletableFuture<HeadPosition> first = queue.enter(value, entered);
+        CompletableFuture<Optional<HeadPosition>> first = queue.enter(value, limit);
         elected.whenComplete((position, failure) -> first.cancel(false));
         first.whenComplete((position, failure) -> {
             if (failure != null) {
                 onFailure(CompletionCause.of(failure));
             } else if (!elected.complete(position)) {
-                position.release();
+                position.ifPresent(HeadPosition::release);
             }
         });
     }
 
     private void onFailure(Throwable cause) {
-        if (cause instanceof SessionLostException && !queue.session().isEnded()) {
+        if (cause instanceof SessionLostException && !queue.session().isEnded() && !limit.isReached()) {
             backoff.next()
                     .thenRunAsync(
                             this::enterQueue,

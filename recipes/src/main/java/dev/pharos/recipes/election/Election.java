@@ -1,14 +1,14 @@
 package dev.pharos.recipes.election;
 
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.kv.Get;
-import dev.pharos.client.kv.Get.SortField;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.HeadPosition;
-import dev.pharos.recipes.internal.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.ReleasingFutures;
+import dev.pharos.recipes.internal.contention.WaitLimit;
+import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.text.DurationText;
@@ -16,9 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * Leader election. The candidate that came first leads, as long as its session lives.
@@ -56,7 +54,7 @@ public final class Election {
         this.safetyMargin = safetyMargin;
     }
 
-    /** The election with this name. No other election's name may be this name plus a slash and more. */
+    /** The election with this name. Elections such as {@code app} and {@code app/shard-1} are independent. */
     public static Election of(Session session, String name) {
         return new Election(session, name, ContenderQueue.of(session, name), Duration.ZERO);
     }
@@ -80,7 +78,7 @@ public final class Election {
     }
 
     /**
-     * Campaigns until elected.
+     * Campaigns until elected. The time limits the wait for other leaders, and not the requests to the cluster.
      *
      * @param value what others see of this candidate, such as its address
      * @return empty if others led until the timeout; this candidate has left the election then
@@ -88,44 +86,46 @@ public final class Election {
      * @throws CallFailedException if the servers refuse, or none answers within the timeout
      */
     public Optional<Leadership> campaign(String value, Duration time) throws InterruptedException {
-        AtomicLong createRevision = new AtomicLong();
-        Optional<Leadership> leadership =
-                TimedFutures.await(time, () -> campaignAsync(value, createRevision::set), Leadership::resignAsync);
-        if (leadership.isEmpty()) {
-            requireCandidacy(createRevision.get(), time);
+        try {
+            return WaitLimit.await(time, limit -> campaign(value, limit), Election::resign);
+        } catch (CallFailedException failure) {
+            throw failure.withContext(notElectedWithin(time));
+        } catch (SessionLostException lost) {
+            throw lost.withContext(notElectedWithin(time));
         }
-        return leadership;
+    }
+
+    private static void resign(Optional<Leadership> leadership) {
+        leadership.ifPresent(Leadership::resignAsync);
     }
 
     /** After a timeout, checks that the cluster can be reached: otherwise it isn't known that others lead. */
-    void requireCandidacy(long createRevision, Duration time) {
-        String context = "this candidate was not elected in " + name + " within " + DurationText.of(time);
-        try {
-            if (createRevision == 0) {
-                queue.predecessors(createRevision);
-            }
-        } catch (CallFailedException failure) {
-            throw failure.withContext(context);
-        } catch (SessionLostException lost) {
-            throw lost.withContext(context);
+    void requireReachable(Duration time) {
+        Optional<SessionLostException> noLease = session.requestFailure();
+        if (noLease.isPresent()) {
+            throw noLease.get().withContext(notElectedWithin(time));
         }
+        Timeouts.requireReachable(session.client(), queue.prefix(), notElectedWithin(time));
+    }
+
+    private String notElectedWithin(Duration time) {
+        return "this candidate was not elected in " + name + " within " + DurationText.of(time);
     }
 
     /**
-     * Asynchronous variant of {@link #campaign}. Cancel the future to leave the election. With a session of
+     * Asynchronous variant of {@link #campaign(String, Duration)}. Cancel the future to leave the election. With a session of
      * {@link Session#openRecovering}, the candidate campaigns again with each new lease, and the future fails only when
      * the session ends.
      */
     public CompletableFuture<Leadership> campaignAsync(String value) {
-        return campaignAsync(value, createRevision -> {});
+        return ReleasingFutures.map(campaign(value, WaitLimit.none()), Optional::orElseThrow, Election::resign);
     }
 
-    /** Campaigns, and reports the create revision of each key that the candidate writes. */
-    CompletableFuture<Leadership> campaignAsync(String value, LongConsumer entered) {
-        return TimedFutures.map(
-                Campaign.start(queue, value, entered),
-                position -> Leadership.start(session.client(), position, safetyMargin),
-                HeadPosition::release);
+    private CompletableFuture<Optional<Leadership>> campaign(String value, WaitLimit limit) {
+        return ReleasingFutures.map(
+                Campaign.start(queue, value, limit),
+                first -> first.map(position -> Leadership.start(queue, position, safetyMargin)),
+                first -> first.ifPresent(HeadPosition::release));
     }
 
     public Optional<Candidate> leader() {
@@ -139,10 +139,7 @@ public final class Election {
 
     /** All candidates, in the order in which they are elected. */
     public List<Candidate> candidates() {
-        Get all = Get.prefix(queue.waitPrefix()).ascendingBy(SortField.CREATE_REVISION);
-        return session.client().kv().get(all).keyValues().stream()
-                .map(Candidate::of)
-                .toList();
+        return Futures.await(queue.contenders()).stream().map(Candidate::of).toList();
     }
 
     /**
@@ -150,8 +147,8 @@ public final class Election {
      * there is none. Leaders are skipped if the history was compacted before they could be reported.
      */
     public Subscription observe(Consumer<Optional<Candidate>> listener) {
-        WatchOptions all = WatchOptions.prefix(queue.waitPrefix()).withInitialState();
-        return session.client().watchAsync(all, new LeaderTracker(listener))::close;
+        WatchOptions all = WatchOptions.prefix(queue.prefix()).withInitialState();
+        return session.client().watchAsync(all, new LeaderTracker(queue, listener))::close;
     }
 
     @Override

@@ -119,6 +119,21 @@ public final class LeaderLatch implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
+    /** What others see of this candidate. */
+    public String getId() {
+        return campaign.id();
+    }
+
+    /** Asks the cluster for the current leader; empty if there is no candidate. */
+    public Optional<Candidate> getLeader() {
+        return campaign.election().leader();
+    }
+
+    /** Asks the cluster for all candidates, the leader first. */
+    public List<Candidate> getParticipants() {
+        return campaign.election().candidates();
+    }
+
     /** Whether this program certainly leads. Makes no request. */
     public boolean hasLeadership() {
         return leadership().isPresent();
@@ -155,7 +170,7 @@ public final class LeaderLatch implements AutoCloseable {
     public boolean await(Duration time) throws InterruptedException {
         boolean leads = Timeouts.await(time, () -> currentFuture().copy());
         if (!leads) {
-            campaign.requireCandidacy(time);
+            campaign.election().requireReachable(time);
         }
         return leads;
     }

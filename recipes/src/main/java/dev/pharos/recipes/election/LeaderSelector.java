@@ -1,6 +1,8 @@
 package dev.pharos.recipes.election;
 
 import dev.pharos.recipes.session.Session;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,21 @@ public final class LeaderSelector implements AutoCloseable {
             }
         }
         return campaign.start();
+    }
+
+    /** What others see of this candidate. */
+    public String getId() {
+        return campaign.id();
+    }
+
+    /** Asks the cluster for the current leader; empty if there is no candidate. */
+    public Optional<Candidate> getLeader() {
+        return campaign.election().leader();
+    }
+
+    /** Asks the cluster for all candidates, the leader first. */
+    public List<Candidate> getParticipants() {
+        return campaign.election().candidates();
     }
 
     /** Whether this program certainly leads. */

@@ -6,6 +6,7 @@ import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.wire.value.Bytes;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 final class LeaderTracker implements WatchListener {
     private static final System.Logger LOG = System.getLogger(LeaderTracker.class.getName());
 
+    private final ContenderQueue queue;
     private final Consumer<Optional<Candidate>> listener;
     private final Map<Bytes, KeyValue> candidates = new HashMap<>();
     private final TreeSet<KeyValue> byCreateRevision =
@@ -25,7 +27,8 @@ final class LeaderTracker implements WatchListener {
     private boolean started;
     private Optional<KeyValue> reported = Optional.empty();
 
-    LeaderTracker(Consumer<Optional<Candidate>> listener) {
+    LeaderTracker(ContenderQueue queue, Consumer<Optional<Candidate>> listener) {
+        this.queue = queue;
         this.listener = listener;
     }
 
@@ -43,7 +46,9 @@ final class LeaderTracker implements WatchListener {
                 report();
             }
             revision = next;
-            apply(event);
+            if (queue.contains(event.keyValue())) {
+                apply(event);
+            }
         }
         report();
     }

@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.recipes.atomic.DistributedAtomicValue;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.HeadPosition;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,6 +24,7 @@ public final class Leadership implements AutoCloseable {
     private static final int RESIGN_TIMEOUT_SECONDS = 5;
 
     private final Client client;
+    private final ContenderQueue queue;
     private final HeadPosition position;
     private final Duration safetyMargin;
     private final DistributedAtomicValue<String> value;
@@ -38,16 +40,17 @@ public final class Leadership implements AutoCloseable {
         RESIGNED
     }
 
-    private Leadership(Client client, HeadPosition position, Duration safetyMargin) {
-        this.client = client;
+    private Leadership(ContenderQueue queue, HeadPosition position, Duration safetyMargin) {
+        this.client = queue.session().client();
+        this.queue = queue;
         this.position = position;
         this.safetyMargin = safetyMargin;
         this.value = DistributedAtomicValue.ofString(client, position.key());
         this.executor = client.dispatcher().serialExecutor();
     }
 
-    static Leadership start(Client client, HeadPosition position, Duration safetyMargin) {
-        Leadership leadership = new Leadership(client, position, safetyMargin);
+    static Leadership start(ContenderQueue queue, HeadPosition position, Duration safetyMargin) {
+        Leadership leadership = new Leadership(queue, position, safetyMargin);
         CompletableFuture<?> deletion = leadership.value.awaitValueAsync(Optional::isEmpty);
         deletion.thenRun(leadership::setLost);
         leadership.end.thenRun(() -> deletion.cancel(false));
@@ -175,7 +178,7 @@ public final class Leadership implements AutoCloseable {
 
     /** Asynchronous variant of {@link #transferTo}. */
     public CompletableFuture<Boolean> transferToAsync(Candidate successor) {
-        return new LeadershipTransfer(this, successor).start();
+        return new LeadershipTransfer(queue, this, successor).start();
     }
 
     @Override

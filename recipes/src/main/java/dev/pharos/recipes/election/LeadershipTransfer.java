@@ -6,6 +6,8 @@ import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * The new leader has its own term, greater than that of the old one. The candidates whose keys are deleted notice it
  * and campaign again. Clients that wouldn't notice have keys of another form; if there is one, nothing is transferred.
  */
-record LeadershipTransfer(Leadership leadership, Candidate successor) {
+record LeadershipTransfer(ContenderQueue queue, Leadership leadership, Candidate successor) {
     /** Separates the lease from a number in the keys of this client; the keys of Go clients have only the lease. */
     private static final String NUMBER_SEPARATOR = ".";
 
@@ -24,19 +26,19 @@ record LeadershipTransfer(Leadership leadership, Candidate successor) {
     private static final int MAX_DELETED = 120;
 
     CompletableFuture<Boolean> start() {
-        String leaderKey = leadership.position().key();
-        String prefix = leaderKey.substring(0, leaderKey.lastIndexOf('/') + 1);
         Get predecessors =
-                Get.prefix(prefix).createdBetween(0, successor.term()).keysOnly();
+                Get.prefix(queue.prefix()).createdBetween(0, successor.term()).keysOnly();
         return leadership.client().kv().async().get(predecessors).thenCompose(this::deletePredecessors);
     }
 
     private CompletableFuture<Boolean> deletePredecessors(GetResult response) {
-        List<String> predecessors = response.keyValues().stream()
+        List<KeyValue> candidates =
+                response.keyValues().stream().filter(queue::contains).toList();
+        List<String> predecessors = candidates.stream()
                 .map(pair -> pair.key().toUtf8())
                 .filter(key -> !key.equals(successor.key()))
                 .toList();
-        boolean isPossible = predecessors.size() < response.keyValues().size()
+        boolean isPossible = predecessors.size() < candidates.size()
                 && predecessors.size() <= MAX_DELETED
                 && predecessors.contains(leadership.position().key())
                 && predecessors.stream().allMatch(LeadershipTransfer::campaignsAgain);

@@ -4,19 +4,24 @@ import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.TimedFutures;
+import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.ReleasingFutures;
+import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.text.DurationText;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed lock (mutex). It isn't reentrant: a thread that holds it and waits for it again gets an
- * {@link IllegalStateException} at once, unless it uses {@link #reentrantFor}.
+ * {@link IllegalStateException} at once. For a reentrant {@link java.util.concurrent.locks.Lock}, use
+ * {@link #asJdkLock}.
  *
  * <pre>{@code
  * try (LockHandle lock = DistributedLock.of(client, "locks/report").acquire(Duration.ofSeconds(30))) {
@@ -25,20 +30,25 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Guarantee.</b> The cluster gives the lock to at most one holder at a time, in the order of arrival.
- * {@link LockHandle#commit} writes only while the lock is held. A program that gives up, dies or loses its session is
+ * {@link LockHandle#commit} writes only while the lock is held. A process that gives up, dies or loses its session is
  * skipped, at the latest when its lease ends.
  *
- * <p><b>Limit.</b> A program that was paused or is partitioned may continue to work after another one has acquired the
+ * <p><b>Limit.</b> A process that was paused or is partitioned may continue to work after another one has acquired the
  * lock. No lock service can prevent that. Only its writes can be rejected, by {@link LockHandle#commit} and
  * {@link LockHandle#fencingToken}. The lock protects as long as nobody deletes its keys by hand.
  *
- * <p><b>Threads.</b> Thread-safe. Threads that share one object exclude each other, just as programs do. A handle that
+ * <p><b>Timeouts.</b> A timeout limits the wait for other holders. Requests to the cluster have the client's call
+ * timeout, so a free lock is acquired even with a timeout of zero, and a call may take longer than its timeout. If the
+ * cluster doesn't answer, the call throws an exception.
+ *
+ * <p><b>Threads.</b> Thread-safe. Threads that share one object exclude each other, just as processes do. A handle that
  * a blocking call returned belongs to the calling thread until it is closed, by any thread. A handle of
  * {@link #acquireAsync} belongs to no thread: use that to pass it to another thread. Asynchronous code that waits for a
  * lock that it holds itself isn't detected.
  *
  * <p>The keys are those of etcd's Go client and of {@code etcdctl lock}, which wait in the same queue. They are stored
- * under the name plus a slash. Don't store anything else there, not even other locks.
+ * under the name plus a slash; don't store data there. Locks such as {@code orders} and {@code orders/42} are
+ * independent.
  */
 // Nothing waits for the futures of some releases.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -46,109 +56,102 @@ public final class DistributedLock {
     /** The TTL of sessions that a lock opens itself. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-    private final Client client;
-    private final String name;
-
-    /** The TTL of the session. */
-    private final Duration ttl;
-
-    private final LockAcquisition acquisition;
-    private final ReentrancyTracker owners = new ReentrancyTracker();
-
-    /** The last handle that this object returned, for {@link #toString}. */
-    private final AtomicReference<@Nullable LockHandle> newest = new AtomicReference<>();
-
-    private DistributedLock(Client client, String name, Duration ttl, LockAcquisition acquisition) {
-        this.client = client;
-        this.name = name;
-        this.ttl = ttl;
-        this.acquisition = acquisition;
+    enum Type {
+        MUTEX,
+        READ,
+        WRITE,
+        PERMITS
     }
 
-    DistributedLock(Session session, String name, LockAcquisition acquisition) {
-        this(session.client(), name, session.ttl(), acquisition);
-    }
-
-    /**
-     * The lock with this name, for programs that use locks only now and then. Each call opens its own session, with a
-     * TTL of 15 seconds, and closing the handle ends it. That costs two more requests than a shared session.
-     */
-    public static DistributedLock of(Client client, String name) {
-        requireName(name);
-        return new DistributedLock(
-                client,
-                name,
-                DEFAULT_TTL,
-                new OwnSessionAcquisition(client, DEFAULT_TTL, session -> queued(session, name)));
-    }
-
-    /**
-     * The lock with this name. All programs that use the same cluster and name share it. The object is cheap and needs
-     * no closing.
-     *
-     * @param session one per program is enough; use {@link Session#openRecovering} in a program that keeps running
-     */
-    public static DistributedLock of(Session session, String name) {
-        requireName(name);
-        return new DistributedLock(session, name, queued(session, name));
-    }
-
-    private static void requireName(String name) {
-        if (name.isEmpty()) {
-            throw new IllegalArgumentException("the name of a lock must not be empty; use one such as locks/report");
+    /** The same for all objects that stand for one lock, and for both halves of a read-write lock. */
+    record Identity(Client client, String name, boolean isReadWrite) {
+        /** Returns a map key. It is a list because the first {@code hashCode} of a record takes the JVM about 50 ms. */
+        List<?> keyFor(Object scope) {
+            return List.of(scope, client, name, isReadWrite);
         }
     }
 
-    private static LockAcquisition queued(Session session, String name) {
-        return new QueuedAcquisition(ContenderQueue.of(session, name), name, "held by");
+    private final Identity identity;
+    private final Type type;
+
+    /** Null if each acquisition opens a session of its own. */
+    private final @Nullable Session sharedSession;
+
+    private final Function<Session, Acquisition> acquisitions;
+    private final Duration safetyMargin;
+
+    /** The last handle that this object returned, for {@link #toString}. */
+    private volatile @Nullable LockHandle newest;
+
+    private DistributedLock(
+            Identity identity,
+            Type type,
+            @Nullable Session sharedSession,
+            Function<Session, Acquisition> acquisitions,
+            Duration safetyMargin) {
+        if (identity.name().isEmpty()) {
+            throw new IllegalArgumentException("the name of a lock must not be empty; use one such as locks/report");
+        }
+        this.identity = identity;
+        this.type = type;
+        this.sharedSession = sharedSession;
+        this.acquisitions = acquisitions;
+        this.safetyMargin = safetyMargin;
+    }
+
+    DistributedLock(Session session, String name, Type type, Function<Session, Acquisition> acquisitions) {
+        this(
+                new Identity(session.client(), name, type == Type.READ || type == Type.WRITE),
+                type,
+                session,
+                acquisitions,
+                Duration.ZERO);
+    }
+
+    /**
+     * The lock with this name, for applications that use locks only now and then. Each call opens its own session, with
+     * a TTL of 15 seconds, and closing the handle ends it. That costs two more requests than a shared session.
+     */
+    public static DistributedLock of(Client client, String name) {
+        return new DistributedLock(new Identity(client, name, false), Type.MUTEX, null, mutex(name), Duration.ZERO);
+    }
+
+    /**
+     * The lock with this name. All processes that use the same cluster and name share it. The object is cheap and needs
+     * no closing.
+     *
+     * @param session one per process is enough; use {@link Session#openRecovering} in a process that keeps running
+     */
+    public static DistributedLock of(Session session, String name) {
+        return new DistributedLock(session, name, Type.MUTEX, mutex(name));
+    }
+
+    private static Function<Session, Acquisition> mutex(String name) {
+        return session -> new Acquisition.Queued(ContenderQueue.of(session, name), "held by");
     }
 
     /**
      * Waits for the lock.
      *
-     * @throws LockNotAcquiredException after the timeout; the message names the holder
-     * @throws SessionLostException if the session gets no lease within the timeout, loses it meanwhile, or has ended
-     * @throws CallFailedException if the servers refuse, or none answers within the timeout
+     * @throws LockNotAcquiredException if others hold the lock until the timeout; the message names the holder
+     * @throws SessionLostException if the session gets no lease, loses it meanwhile, or has ended
+     * @throws CallFailedException if the servers reject the request, or none answers
      * @throws IllegalStateException if this thread holds the lock already
      */
     public LockHandle acquire(Duration timeout) throws InterruptedException {
-        AcquireCall call = AcquireCall.blocking();
-        return await(timeout, call).orElseThrow(() -> new LockNotAcquiredException(obstacle(timeout, call)));
+        Call call = new Call();
+        return call.await(timeout, !timeout.isZero()).orElseThrow(() -> call.notAcquired(timeout));
     }
 
     /**
      * Waits for the lock. Returns empty if others hold it until the timeout.
      *
-     * @throws SessionLostException if the session gets no lease within the timeout, loses it meanwhile, or has ended
-     * @throws CallFailedException if the servers refuse, or none answers within the timeout
-     * @throws IllegalStateException if this thread holds the lock already
+     * @throws SessionLostException if the session gets no lease, loses it meanwhile, or has ended
+     * @throws CallFailedException if the servers reject the request, or none answers
+     * @throws IllegalStateException if this thread holds the lock already, and the timeout isn't zero
      */
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        if (timeout.isZero()) {
-            return tryAcquire();
-        }
-        AcquireCall call = AcquireCall.blocking();
-        Optional<LockHandle> handle = await(timeout, call);
-        if (handle.isEmpty() && call.createRevision() == 0) {
-            // Empty means that others hold the lock, so the cluster must be able to confirm it.
-            obstacle(timeout, call);
-        }
-        return handle;
-    }
-
-    private Optional<LockHandle> await(Duration timeout, AcquireCall call) throws InterruptedException {
-        return TimedFutures.await(timeout, () -> remember(acquisition.acquire(call)), LockHandle::closeAsync);
-    }
-
-    private String obstacle(Duration timeout, AcquireCall call) {
-        String context = name + " was not acquired within " + DurationText.of(timeout);
-        try {
-            return context + " from " + client.endpoints() + ": " + call.describeObstacle();
-        } catch (CallFailedException failure) {
-            throw failure.withContext(context);
-        } catch (SessionLostException lost) {
-            throw lost.withContext(context);
-        }
+        return new Call().await(timeout, !timeout.isZero());
     }
 
     /**
@@ -158,24 +161,12 @@ public final class DistributedLock {
      * @throws CallFailedException if no server answers
      */
     public Optional<LockHandle> tryAcquire() {
-        CompletableFuture<Optional<LockHandle>> acquired = acquisition.tryAcquire(AcquireCall.blocking());
-        try {
-            Optional<LockHandle> handle = Futures.await(acquired);
-            handle.ifPresent(newest::set);
-            return handle;
-        } catch (CallFailedException failure) {
-            acquired.thenAccept(handle -> handle.ifPresent(LockHandle::closeAsync));
-            throw failure.withContext(name + " was not acquired");
-        } catch (SessionLostException lost) {
-            throw lost.withContext(name + " was not acquired");
-        }
+        return new Call().awaitUninterruptibly(false);
     }
 
     /** Asynchronous variant of {@link #tryAcquire()}. The handle belongs to no thread. */
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
-        CompletableFuture<Optional<LockHandle>> acquired = acquisition.tryAcquire(AcquireCall.asynchronous());
-        acquired.thenAccept(handle -> handle.ifPresent(newest::set));
-        return acquired;
+        return new Call().start(WaitLimit.zero(), null);
     }
 
     /**
@@ -183,50 +174,158 @@ public final class DistributedLock {
      * belongs to no thread.
      */
     public CompletableFuture<LockHandle> acquireAsync() {
-        return remember(acquisition.acquire(AcquireCall.asynchronous()));
+        return ReleasingFutures.map(
+                new Call().start(WaitLimit.none(), null), Optional::orElseThrow, DistributedLock::release);
     }
 
-    private CompletableFuture<LockHandle> remember(CompletableFuture<LockHandle> acquired) {
-        acquired.thenAccept(newest::set);
-        return acquired;
+    private static void release(Optional<LockHandle> handle) {
+        handle.ifPresent(LockHandle::closeAsync);
     }
 
     /**
-     * Returns this lock, reentrant for an owner: while the owner holds the lock, it gets it again at once. Others get
-     * it after all handles of the owner are closed. Owners are compared by {@code equals}, and only this object knows
-     * them, so keep it. An owner can be a thread ({@code lock.reentrantFor(Thread.currentThread())}), or a request or
-     * job that moves between threads; an owner does one thing at a time.
+     * Returns this lock as a {@link java.util.concurrent.locks.Lock} that is reentrant for the thread that calls it.
+     * Any number of threads may share the object, for example in a field.
      */
-    public DistributedLock reentrantFor(Object owner) {
-        return new DistributedLock(client, name, ttl, new ReentrantAcquisition(acquisition, owners, owner));
+    public ReentrantDistributedLock asJdkLock() {
+        return new ReentrantDistributedLock(
+                this, identity.keyFor(sharedSession == null ? identity.client() : sharedSession), type);
     }
 
     /**
      * Returns this lock with a safety margin: handles count as lost this long before their lease ends. Requests that
-     * were sent elsewhere while the lock was held safely have this time to arrive before another program can hold the
-     * lock. A release passes the lock on at once.
+     * were sent elsewhere while the lock was held have this time to arrive before another process can hold the lock. A
+     * release passes the lock on at once.
      *
-     * <p>Other programs need no setting, because they wait for the lease. There is no margin if the lease is revoked or
-     * the key deleted, and none for work that neither checks {@link LockHandle#isHeldSafely} nor listens to
+     * <p>Other processes need no setting, because they wait for the lease. There is no margin if the lease is revoked
+     * or the key deleted, and none for work that neither checks {@link LockHandle#isHeld} nor listens to
      * {@link LockHandle#lost}.
      *
      * @param margin at most half of the session's TTL, because leases are renewed every third of it
      */
     public DistributedLock withSafetyMargin(Duration margin) {
+        Duration ttl = sharedSession == null ? DEFAULT_TTL : sharedSession.ttl();
         if (margin.isNegative() || margin.multipliedBy(2).compareTo(ttl) > 0) {
             throw new IllegalArgumentException(
                     "the safety margin must be between 0 and half of the session's TTL of " + ttl + ", not " + margin);
         }
-        return new DistributedLock(client, name, ttl, new SafetyMarginAcquisition(acquisition, margin));
+        return new DistributedLock(identity, type, sharedSession, acquisitions, margin);
+    }
+
+    String description() {
+        return identity.name()
+                + switch (type) {
+                    case READ -> " for reading";
+                    case WRITE -> " for writing";
+                    case MUTEX, PERMITS -> "";
+                };
     }
 
     /** Includes the name, and the fencing token while a handle of this object holds the lock. */
     @Override
     public String toString() {
-        String state = Optional.ofNullable(newest.get())
-                .filter(LockHandle::isHeldSafely)
+        String state = Optional.ofNullable(newest)
+                .filter(LockHandle::isHeld)
                 .map(handle -> "held with token " + handle.fencingToken())
                 .orElse("not held");
-        return "DistributedLock[" + name + ", " + state + "]";
+        return "DistributedLock[" + description() + ", " + state + "]";
+    }
+
+    /** One attempt to acquire the lock, made by the thread that creates this object. */
+    final class Call {
+        /** Null if holding the lock doesn't keep a thread from acquiring it again. */
+        private final @Nullable List<?> owner = type == Type.PERMITS ? null : identity.keyFor(Thread.currentThread());
+
+        private @Nullable Acquisition acquisition;
+
+        /** @param detectsDeadlock whether to fail, instead of waiting for a lock that this thread holds */
+        Optional<LockHandle> await(Duration timeout, boolean detectsDeadlock) throws InterruptedException {
+            if (detectsDeadlock && !timeout.isNegative() && isHeldByThisThread()) {
+                return reenter();
+            }
+            try {
+                return WaitLimit.await(timeout, limit -> start(limit, owner), DistributedLock::release);
+            } catch (CallFailedException failure) {
+                throw failure.withContext(notAcquiredWithin(timeout));
+            } catch (SessionLostException lost) {
+                throw lost.withContext(notAcquiredWithin(timeout));
+            }
+        }
+
+        Optional<LockHandle> awaitUninterruptibly(boolean mayWait) {
+            if (mayWait && isHeldByThisThread()) {
+                return reenter();
+            }
+            try {
+                return WaitLimit.awaitUninterruptibly(mayWait, limit -> start(limit, owner));
+            } catch (CallFailedException failure) {
+                throw failure.withContext(description() + " was not acquired");
+            } catch (SessionLostException lost) {
+                throw lost.withContext(description() + " was not acquired");
+            }
+        }
+
+        private boolean isHeldByThisThread() {
+            return owner != null && HeldLocks.isHeld(owner);
+        }
+
+        /** The thread may still get the lock, for instance as another reader. */
+        private Optional<LockHandle> reenter() {
+            Optional<LockHandle> again = awaitUninterruptibly(false);
+            if (again.isEmpty()) {
+                throw new IllegalStateException("this thread holds " + identity.name()
+                        + " already and would wait for itself. Release it first, or acquire it both times through"
+                        + " asJdkLock(), which is reentrant. If another thread will close the first handle, acquire"
+                        + " it with acquireAsync");
+            }
+            return again;
+        }
+
+        private CompletableFuture<Optional<LockHandle>> start(WaitLimit limit, @Nullable List<?> holder) {
+            Session session =
+                    sharedSession == null ? Session.openRecovering(identity.client(), DEFAULT_TTL) : sharedSession;
+            acquisition = acquisitions.apply(session);
+            CompletableFuture<Optional<LockHandle>> acquired = ReleasingFutures.map(
+                    acquisition.start(limit),
+                    first -> first.map(position -> newHandle(position, holder)),
+                    first -> first.ifPresent(HeadPosition::release));
+            if (sharedSession == null) {
+                acquired.whenComplete((handle, failure) -> {
+                    if (failure != null || handle.isEmpty()) {
+                        session.close();
+                    }
+                });
+            }
+            return acquired;
+        }
+
+        private LockHandle newHandle(HeadPosition position, @Nullable List<?> holder) {
+            LockHandle handle = new LockHandle(position, safetyMargin, () -> {
+                if (holder != null) {
+                    HeldLocks.remove(holder, position);
+                }
+                return sharedSession == null
+                        ? position.release()
+                                .whenComplete((released, failure) ->
+                                        position.session().close())
+                        : position.releaseAndWake();
+            });
+            if (holder != null) {
+                HeldLocks.add(holder, position);
+            }
+            newest = handle;
+            return handle;
+        }
+
+        private String notAcquiredWithin(Duration timeout) {
+            return description() + " was not acquired within " + DurationText.of(timeout);
+        }
+
+        private LockNotAcquiredException notAcquired(Duration timeout) {
+            String holders = Futures.awaitUninterruptibly(Objects.requireNonNull(acquisition)
+                    .describeHolders()
+                    .exceptionally(failure -> "others held it, but their keys could not be read"));
+            return new LockNotAcquiredException(
+                    notAcquiredWithin(timeout) + " from " + identity.client().endpoints() + ": " + holders);
+        }
     }
 }

@@ -1,16 +1,15 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.internal.Futures;
-import dev.pharos.client.kv.Delete;
-import dev.pharos.client.kv.Txn;
-import dev.pharos.client.kv.TxnResult;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.lock.DistributedLock.Type;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReadWriteLock;
 
 /**
  * A distributed read-write lock: many readers or one writer hold it at a time. It isn't reentrant: a thread that would
- * wait for itself gets an {@link IllegalStateException} at once.
+ * wait for itself gets an {@link IllegalStateException} at once. For a reentrant lock, use {@link #asJdkLock}.
  *
  * <p><b>Guarantee.</b> As for {@link DistributedLock}, in the order of arrival: a reader that comes after a writer
  * waits for it, even while others read, so neither readers nor writers starve. A writer can continue as a reader with
@@ -29,21 +28,15 @@ public final class DistributedReadWriteLock {
     private final DistributedLock writeLock;
 
     private DistributedReadWriteLock(Session session, String name) {
-        String prefix = name + "/";
-        String readPrefix = prefix + "read/";
-        writePrefix = prefix + "write/";
-        readLock = new DistributedLock(
-                session,
-                name + " for reading",
-                new QueuedAcquisition(
-                        ContenderQueue.ofPrefixes(session, writePrefix, readPrefix),
-                        name,
-                        "a writer holds it or waits before this reader:"));
-        writeLock = new DistributedLock(
-                session,
-                name + " for writing",
-                new QueuedAcquisition(
-                        ContenderQueue.ofPrefixes(session, prefix, writePrefix, readPrefix), name, "held by"));
+        String readPrefix = name + "/read/";
+        writePrefix = name + "/write/";
+        ContenderQueue queue = ContenderQueue.of(session, name);
+        Acquisition read = new Acquisition.Queued(
+                queue.waitingFor("write").writing(readPrefix), "a writer holds it or waits for it:");
+        Acquisition write =
+                new Acquisition.Queued(queue.waitingFor("read", "write").writing(writePrefix, readPrefix), "held by");
+        readLock = new DistributedLock(session, name, Type.READ, same -> read);
+        writeLock = new DistributedLock(session, name, Type.WRITE, same -> write);
     }
 
     public static DistributedReadWriteLock of(Session session, String name) {
@@ -76,16 +69,31 @@ public final class DistributedReadWriteLock {
         if (!write.key().startsWith(writePrefix)) {
             throw new IllegalArgumentException("not a handle of this write lock: " + write);
         }
-        String readingKey = write.position().keys().get(1);
-        Txn downgrade = Txn.when(write.position().guard(readingKey)).then(Delete.key(write.key()));
-        return write.position().commitWithRetries(downgrade).thenApply(result -> downgraded(result, write, readingKey));
+        return write.downgrade();
     }
 
-    private static LockHandle downgraded(TxnResult result, LockHandle write, String readingKey) {
-        if (!result.succeeded()) {
-            throw new LockLostException("the write lock was lost before it could be downgraded: " + write);
+    /**
+     * Returns this lock as a {@link ReadWriteLock} that is reentrant for the thread that calls it. As with the JDK's
+     * {@code ReentrantReadWriteLock}, a writer may also lock for reading, and downgrades by then unlocking the write
+     * lock. A reader that locks for writing gets an {@link IllegalStateException} instead of a deadlock.
+     */
+    public Reentrant asJdkLock() {
+        return new Reentrant();
+    }
+
+    /** The {@link ReadWriteLock} of {@link #asJdkLock}. Thread-safe. */
+    public final class Reentrant implements ReadWriteLock {
+        private Reentrant() {}
+
+        @Override
+        public ReentrantDistributedLock readLock() {
+            return readLock.asJdkLock();
         }
-        return write.convertTo(readingKey);
+
+        @Override
+        public ReentrantDistributedLock writeLock() {
+            return writeLock.asJdkLock();
+        }
     }
 
     @Override

@@ -1,8 +1,15 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.kv.Put;
+import dev.pharos.recipes.internal.contention.ContenderQueue;
+import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.ReleasingFutures;
+import dev.pharos.recipes.internal.contention.WaitLimit;
+import dev.pharos.recipes.lock.DistributedLock.Type;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A distributed counting semaphore. Permits belong to no thread, so one thread may hold several, and another may
@@ -46,13 +53,18 @@ public final class DistributedSemaphore {
         return asLock(1).acquire(timeout);
     }
 
+    /** Waits for one permit; see {@link DistributedLock#tryAcquire(Duration)}. */
+    public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
+        return asLock(1).tryAcquire(timeout);
+    }
+
     /** Returns a lock that acquires this many permits, all of them or none. */
     public DistributedLock asLock(int number) {
         if (number < 1) {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + number);
         }
         return new DistributedLock(
-                session, number + " of " + "permits of " + keys.name(), new PermitAcquisition(session, keys, number));
+                session, number + " of the permits of " + keys.name(), Type.PERMITS, same -> new Permits(number));
     }
 
     /** The total number of permits, available or not. */
@@ -75,5 +87,40 @@ public final class DistributedSemaphore {
     @Override
     public String toString() {
         return "DistributedSemaphore[" + keys.name() + "]";
+    }
+
+    /**
+     * Acquires permits. Whether there are enough depends only on the earlier claims. The queue lets one waiter at a time
+     * watch those claims.
+     */
+    private final class Permits implements Acquisition {
+        private final int number;
+        private final ContenderQueue queue = ContenderQueue.of(session, keys.name());
+
+        Permits(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public CompletableFuture<Optional<HeadPosition>> start(WaitLimit limit) {
+            return ReleasingFutures.compose(
+                    queue.waitingFor("queue")
+                            .writing(keys.claimsPrefix(), keys.queuePrefix())
+                            .advisory()
+                            .enter(number + " " + HolderDescription.now(), limit),
+                    position -> new PermitClaim(keys, number, position.orElseThrow(), limit).start(),
+                    claimed -> claimed.ifPresent(HeadPosition::release));
+        }
+
+        @Override
+        public CompletableFuture<String> describeHolders() {
+            return queue.waitingFor("claims")
+                    .contenders()
+                    .thenApply(claims -> claims.isEmpty()
+                            ? "no permits are held now; check that the semaphore has enough, and try again"
+                            : claims.stream().mapToLong(keys::permits).sum()
+                                    + " permits are held or requested, first by "
+                                    + HolderDescription.describe(claims, session));
+        }
     }
 }

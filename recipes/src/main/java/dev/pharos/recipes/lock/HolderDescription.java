@@ -1,6 +1,7 @@
 package dev.pharos.recipes.lock;
 
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.session.Session;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
@@ -34,17 +35,20 @@ final class HolderDescription {
      *
      * @param contenders their keys, in order; at least one
      */
-    static String describe(List<KeyValue> contenders) {
+    static String describe(List<KeyValue> contenders, Session own) {
         KeyValue first = contenders.get(0);
         long others =
                 contenders.stream().map(HolderDescription::name).distinct().count() - 1;
+        String details = (first.value().isEmpty() ? "" : " (" + first.value().toUtf8() + ")")
+                + (others == 0 ? "" : ", with " + others + " more in the queue");
+        if (first.lease() == 0) {
+            return "the key " + first.key() + details + "; if it is not needed, delete it with: etcdctl del "
+                    + first.key().toUtf8();
+        } else if (own.hasLease(first.lease())) {
+            return "another caller that uses the same session" + details;
+        }
         String session = Long.toHexString(first.lease());
-        String holder = first.lease() == 0 ? "the key " + first.key() : "session " + session;
-        String command = first.lease() == 0 ? "del " + first.key().toUtf8() : "lease revoke " + session;
-        return holder
-                + (first.value().isEmpty() ? "" : " (" + first.value().toUtf8() + ")")
-                + (others == 0 ? "" : ", " + others + " more before this one")
-                + "; if it hangs, end it with: etcdctl " + command;
+        return "session " + session + details + "; if it hangs, end it with: etcdctl lease revoke " + session;
     }
 
     /** The two keys of a writer end with the same name. */

@@ -2,14 +2,13 @@ package dev.pharos.recipes.lock;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.recipes.internal.contention.HeadPosition;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * revoked the lease. Others can then acquire the lock, and this program isn't stopped.
  *
  * <p>So write data that the lock protects with {@link #commit}. For data outside the store, send the
- * {@link #fencingToken} along, and reject smaller tokens there. {@link #isHeldSafely} saves useless work but guarantees
+ * {@link #fencingToken} along, and reject smaller tokens there. {@link #isHeld} saves useless work but guarantees
  * nothing, because the program may be paused right after the call.
  *
  * <p>Thread-safe.
  */
 public final class LockHandle implements AutoCloseable {
     /** Longer than a healthy cluster needs, even to elect a new leader. */
-    private static final int RELEASE_SECONDS = 5;
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
     private final HeadPosition position;
 
@@ -37,8 +36,8 @@ public final class LockHandle implements AutoCloseable {
     private final Supplier<CompletableFuture<Void>> release;
     private @Nullable CompletableFuture<Void> released;
 
-    LockHandle(HeadPosition position) {
-        this(position, position.key(), Duration.ZERO, position::releaseAndWake);
+    LockHandle(HeadPosition position, Duration safetyMargin, Supplier<CompletableFuture<Void>> release) {
+        this(position, position.key(), safetyMargin, release);
     }
 
     private LockHandle(
@@ -49,27 +48,25 @@ public final class LockHandle implements AutoCloseable {
         this.release = release;
     }
 
-    /** Returns a handle for the same lock that counts as lost this long before the lease ends. */
-    LockHandle withSafetyMargin(Duration margin) {
-        return new LockHandle(position, key, margin, release);
-    }
-
-    /** Returns a handle for the same lock with another way to release it. */
-    LockHandle withRelease(Supplier<CompletableFuture<Void>> otherRelease) {
-        return new LockHandle(position, key, safetyMargin, otherRelease);
+    /** Deletes a writer's first key, and closes this handle. The returned handle holds the lock as a reader. */
+    CompletableFuture<LockHandle> downgrade() {
+        String readKey = position.keys().get(1);
+        return position.commitWithRetries(Txn.when(position.guard(readKey)).then(Delete.key(key)))
+                .thenApply(result -> {
+                    if (!result.succeeded()) {
+                        throw new LockLostException("the write lock was lost before it could be downgraded: " + this);
+                    }
+                    return convertTo(readKey);
+                });
     }
 
     /** Closes this handle without a release, and returns one for the same position that depends on another key. */
-    synchronized LockHandle convertTo(String otherKey) {
+    private synchronized LockHandle convertTo(String otherKey) {
         if (released != null) {
             throw new IllegalStateException("the lock was released");
         }
         released = CompletableFuture.completedFuture(null);
         return new LockHandle(position, otherKey, safetyMargin, release);
-    }
-
-    HeadPosition position() {
-        return position;
     }
 
     String key() {
@@ -114,7 +111,7 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /** Whether the lock is certainly held now, by the local clock of the lease. Makes no request. */
-    public boolean isHeldSafely() {
+    public boolean isHeld() {
         return !remaining().isZero();
     }
 
@@ -162,17 +159,7 @@ public final class LockHandle implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<Void> done = release();
-        try {
-            done.get(RELEASE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException refused) {
-            Futures.await(done);
-        } catch (TimeoutException late) {
-            // The release continues in the background.
-            return;
-        }
+        Futures.awaitUninterruptibly(release(), RELEASE_TIMEOUT);
     }
 
     /** Asynchronous variant of {@link #close}. The future completes when the release is certain. */
@@ -182,7 +169,7 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /** May complete on the network thread. */
-    synchronized CompletableFuture<Void> release() {
+    private synchronized CompletableFuture<Void> release() {
         if (released == null) {
             released = release.get();
         }
@@ -191,6 +178,6 @@ public final class LockHandle implements AutoCloseable {
 
     @Override
     public String toString() {
-        return "LockHandle[" + key + ", token " + fencingToken() + ", " + (isHeldSafely() ? "held" : "not held") + "]";
+        return "LockHandle[" + key + ", token " + fencingToken() + ", " + (isHeld() ? "held" : "not held") + "]";
     }
 }

@@ -11,14 +11,16 @@ import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.FirstMatchingEvent;
 import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.session.SessionLostException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
- * Takes semaphore permits for the first contender in the queue. All earlier requests are granted, so the number of free
- * permits can only grow meanwhile: once there are enough, they stay free until this contender takes them. One step is
- * under way at a time.
+ * Takes semaphore permits for a contender. The permits of all earlier claims count as used, whether they are granted or
+ * not. Earlier claims can only disappear, so once there are enough permits, they stay free until this contender takes
+ * them. One step is under way at a time.
  */
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -26,62 +28,53 @@ final class PermitClaim {
     private final SemaphoreKeys keys;
     private final int permits;
     private final HeadPosition position;
-    private final CompletableFuture<Optional<LockHandle>> result = new CompletableFuture<>();
+    private final WaitLimit limit;
+    private final CompletableFuture<Optional<HeadPosition>> result = new CompletableFuture<>();
 
-    PermitClaim(SemaphoreKeys keys, int permits, HeadPosition position) {
+    PermitClaim(SemaphoreKeys keys, int permits, HeadPosition position, WaitLimit limit) {
         this.keys = keys;
         this.permits = permits;
         this.position = position;
+        this.limit = limit;
     }
 
-    /** Waits until there are enough permits. */
-    CompletableFuture<Optional<LockHandle>> acquire() {
-        return start(this::await);
-    }
-
-    /** Completes with empty if there aren't enough permits. */
-    CompletableFuture<Optional<LockHandle>> tryAcquire() {
-        return start(response -> position.release().whenComplete((left, failure) -> result.complete(Optional.empty())));
-    }
-
-    private interface ShortageHandler {
-        void handle(TxnResult response);
-    }
-
-    private CompletableFuture<Optional<LockHandle>> start(ShortageHandler onShortage) {
+    /** Completes with empty if there aren't enough permits when the limit is reached. */
+    CompletableFuture<Optional<HeadPosition>> start() {
         result.whenComplete((handle, failure) -> {
             if (failure != null) {
                 position.release();
             }
         });
         position.lost().thenRun(() -> result.completeExceptionally(position.lossException()));
-        checkPermits(onShortage);
+        checkPermits();
         return result;
     }
 
-    private void commit(Txn txn, ShortageHandler next) {
-        position.commitWithRetries(txn).whenComplete((response, failure) -> {
-            try {
-                if (failure != null) {
-                    result.completeExceptionally(failure);
-                } else if (!result.isDone()) {
-                    next.handle(response);
-                }
-            } catch (IllegalStateException unreadable) {
-                result.completeExceptionally(unreadable);
-            }
-        });
+    private void commit(Txn txn, Consumer<TxnResult> next) {
+        position.commitWithRetries(txn, () -> !limit.isReached() && !result.isDone())
+                .whenComplete((response, failure) -> {
+                    try {
+                        if (failure != null) {
+                            result.completeExceptionally(failure);
+                        } else if (!result.isDone()) {
+                            next.accept(response);
+                        }
+                    } catch (IllegalStateException unreadable) {
+                        result.completeExceptionally(unreadable);
+                    }
+                });
     }
 
-    private void checkPermits(ShortageHandler onShortage) {
+    private void checkPermits() {
+        boolean isLastCheck = limit.isReached();
         Txn txn = Txn.of(
                 Get.key(position.key()),
                 Get.key(keys.limitKey()),
                 Get.prefix(keys.claimsPrefix()).createdBetween(0, position.revision() - 1));
-        commit(txn, response -> evaluate(response, onShortage));
+        commit(txn, response -> evaluate(response, isLastCheck));
     }
 
-    private void evaluate(TxnResult response, ShortageHandler onShortage) {
+    private void evaluate(TxnResult response, boolean isLastCheck) {
         Optional<KeyValue> total = response.get(1).first();
         long used =
                 response.get(2).keyValues().stream().mapToLong(keys::permits).sum();
@@ -90,22 +83,24 @@ final class PermitClaim {
                     "somebody deleted the request while it was waiting for permits: " + position.key()));
         } else if (total.isEmpty()) {
             Put first = Put.of(keys.limitKey(), Integer.toString(keys.initialPermits()));
-            commit(Txn.when(Compare.absent(keys.limitKey())).then(first), done -> checkPermits(onShortage));
-        } else if (used + permits > keys.permits(total.get())) {
-            onShortage.handle(response);
+            commit(Txn.when(Compare.absent(keys.limitKey())).then(first), done -> checkPermits());
+        } else if (used + permits <= keys.permits(total.get())) {
+            take(total.get());
+        } else if (isLastCheck) {
+            position.leave().thenRun(() -> result.complete(Optional.empty()));
         } else {
-            take(total.get(), onShortage);
+            await(response);
         }
     }
 
-    private void take(KeyValue total, ShortageHandler onShortage) {
+    private void take(KeyValue total) {
         String queueKey = position.keys().get(1);
         Txn take = Txn.when(position.guard(), Compare.unchanged(total)).then(Delete.key(queueKey));
         commit(take, response -> {
             if (response.succeeded()) {
-                result.complete(Optional.of(new LockHandle(position)));
+                result.complete(Optional.of(position));
             } else {
-                checkPermits(onShortage);
+                checkPermits();
             }
         });
     }
@@ -115,9 +110,10 @@ final class PermitClaim {
         CompletableFuture<Void> event =
                 FirstMatchingEvent.await(position.session().client(), options, this::mayFreePermits);
         result.whenComplete((handle, failure) -> event.cancel(false));
+        limit.whenReached(() -> event.cancel(false));
         event.whenComplete((nothing, failure) -> {
-            if (failure == null) {
-                checkPermits(this::await);
+            if (failure == null || (event.isCancelled() && !result.isDone())) {
+                checkPermits();
             } else {
                 result.completeExceptionally(failure);
             }

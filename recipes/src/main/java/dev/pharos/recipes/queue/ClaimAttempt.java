@@ -12,6 +12,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.ClaimResponse;
@@ -30,6 +31,7 @@ final class ClaimAttempt {
     private final QueueContext context;
     private final QueueKeys keys;
     private final KeepAliveLease lease;
+    private final WriteFence fence;
 
     /** The value of the claims, by which they are found if the response is lost. */
     private final String token = QueueKeys.randomToken();
@@ -38,6 +40,7 @@ final class ClaimAttempt {
         this.context = context;
         this.keys = context.keys();
         this.lease = lease;
+        this.fence = context.newFence();
     }
 
     /**
@@ -57,8 +60,7 @@ final class ClaimAttempt {
                         .toList())
                 .toList();
         Operation[] claims = alternatives.stream().map(this::claimOneOf).toArray(Operation[]::new);
-        return context.kv()
-                .send(Txn.when(Compare.absent(keys.cancellationKey(token))).then(claims))
+        return fence.send(lease.id(), Txn.of(claims))
                 .thenApply(result -> claimed(alternatives, result))
                 .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallOutcomeUnknownException
                         ? cancel().handle((ignored, cancelFailure) -> List.of())
@@ -74,16 +76,17 @@ final class ClaimAttempt {
 
     /** Lets a Pharos server choose the items, or wait for one. After an unknown outcome, call {@link #cancel}. */
     CompletableFuture<Answer> askServer(int count, long waitMillis) {
-        ClaimRequest request = ClaimRequest.newBuilder()
+        ClaimRequest.Builder request = ClaimRequest.newBuilder()
                 .setName(ByteString.copyFromUtf8(keys.name()))
                 .setCount(count)
                 .setLease(lease.id())
                 .setToken(ByteString.copyFromUtf8(token))
                 .setFirstNotDue(ByteString.copyFromUtf8(QueueKeys.firstNotDue()))
-                .setWaitMillis((int) waitMillis)
-                .build();
-        return context.client()
-                .claim(request)
+                .setWaitMillis((int) waitMillis);
+        return fence.call(
+                        lease.id(),
+                        revision -> context.client()
+                                .claim(request.setFenceRevision(revision).build()))
                 .thenApply(response -> new Answer(claimed(response), response.getAskAgain()));
     }
 
@@ -138,15 +141,14 @@ final class ClaimAttempt {
      * the lease.
      */
     CompletableFuture<?> cancel() {
-        Txn request =
-                Txn.of(Put.of(keys.cancellationKey(token), "").withLease(lease.id()), Get.prefix(keys.claimsPrefix()));
-        return context.commitWithRetries(lease, request).thenCompose(retryResult -> {
-            Operation[] releases = retryResult.value().get(1).keyValues().stream()
-                    .filter(claim -> claim.value().equals(Bytes.fromUtf8(token)))
-                    .map(ClaimAttempt::release)
-                    .toArray(Operation[]::new);
-            return context.commitWithRetries(lease, Txn.of(releases));
-        });
+        return context.commitFenced(lease, fence, Txn.of(Get.prefix(keys.claimsPrefix())))
+                .thenCompose(retryResult -> {
+                    Operation[] releases = retryResult.value().get(0).keyValues().stream()
+                            .filter(claim -> claim.value().equals(Bytes.fromUtf8(token)))
+                            .map(ClaimAttempt::release)
+                            .toArray(Operation[]::new);
+                    return context.commitWithRetries(lease, Txn.of(releases));
+                });
     }
 
     private static Txn release(KeyValue claim) {

@@ -78,7 +78,7 @@ public final class ClaimedItem implements AutoCloseable {
     }
 
     /** Whether this consumer certainly has the item now. */
-    public boolean isHeldSafely() {
+    public boolean isHeld() {
         return !ended && !lease.remaining().isZero();
     }
 
@@ -219,12 +219,12 @@ public final class ClaimedItem implements AutoCloseable {
      */
     private CompletableFuture<Boolean> endClaim(Txn txn) {
         Txn guarded = Txn.when(guard()).then(txn.then(Delete.key(keys.claimKey(details.id()))));
-        return context.commitWithRetries(lease, guarded).thenApply(retryResult -> {
+        return context.commitFenced(lease, context.newFence(), guarded).thenApply(retryResult -> {
             TxnResult result = retryResult.value();
             if (result.succeeded() && !result.txn(0).succeeded()) {
                 return false;
             }
-            boolean isApplied = result.succeeded() || (retryResult.ambiguous() && isHeldSafely());
+            boolean isApplied = result.succeeded() || (retryResult.ambiguous() && isHeld());
             setEnded();
             if (!isApplied) {
                 throw new ClaimLostException(details.id());
@@ -249,6 +249,6 @@ public final class ClaimedItem implements AutoCloseable {
     @Override
     public String toString() {
         return "ClaimedItem[" + keys.claimKey(details.id()) + ", attempt " + details.attempts() + ", "
-                + (isHeldSafely() ? "held" : "not held") + "]";
+                + (isHeld() ? "held" : "not held") + "]";
     }
 }

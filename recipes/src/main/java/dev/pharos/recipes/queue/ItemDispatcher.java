@@ -142,7 +142,7 @@ final class ItemDispatcher {
         wakeUp = new CompletableFuture<>();
         CompletableFuture<KeepAliveLease> lease = context.session().leaseAsync();
         if (!lease.isDone()) {
-            handleFailure(context.session().noLeaseException());
+            then(context.session().tryLeaseAsync(), granted -> readQueue(expectsItems));
         } else if (unknownClaim != null) {
             handleFailure(unknownClaim);
         } else if (expectsItems && mayAskServer()) {

@@ -7,7 +7,9 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The session, keys and options that the classes of a queue share. */
@@ -23,6 +25,15 @@ record QueueContext(Session session, QueueKeys keys, QueueOptions options) {
     /** Returns a future for the application, whose callbacks may block. */
     <T> CompletableFuture<T> dispatch(CompletableFuture<T> step) {
         return client().dispatcher().dispatch(step);
+    }
+
+    WriteFence newFence() {
+        return session.newFence(List.of(keys.fencesPrefix()));
+    }
+
+    /** Like {@link #commitWithRetries}, for a transaction whose conditions could hold again after it has failed. */
+    CompletableFuture<RetryResult<TxnResult>> commitFenced(KeepAliveLease lease, WriteFence fence, Txn txn) {
+        return RetryingCall.start(client(), () -> !lease.remaining().isZero(), () -> fence.send(lease.id(), txn));
     }
 
     /** Commits an idempotent transaction, and retries it while the lease lives. Completes on the network thread. */

@@ -120,9 +120,9 @@ record QueueKeys(String name) {
         return name + "/a/" + producer;
     }
 
-    /** Written to cancel an unanswered claim. */
-    String cancellationKey(String token) {
-        return name + QueueFolders.CANCELLATIONS + token;
+    /** The fence keys, which are written to cancel requests that got no response. */
+    String fencesPrefix() {
+        return name + QueueFolders.FENCES;
     }
 
     /** The version of this key is the number of items that were added to a bounded queue. */

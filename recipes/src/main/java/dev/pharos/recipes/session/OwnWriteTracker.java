@@ -46,7 +46,7 @@ final class OwnWriteTracker {
         return key;
     }
 
-    /** Writes the key, unless somebody else owns it. */
+    /** Writes the key, unless somebody else owns it. The branches are nested, so that a fence covers them all. */
     Txn put(Bytes value, long lease) {
         leases.add(lease);
         Put put = Put.of(key, value).withLease(lease);
@@ -57,7 +57,7 @@ final class OwnWriteTracker {
         for (long earlier : leases) {
             branches = boundTo(earlier).then(put).otherwise(branches);
         }
-        return Txn.when(Compare.absent(key)).then(put).otherwise(branches);
+        return Txn.of(Txn.when(Compare.absent(key)).then(put).otherwise(branches));
     }
 
     /** Deletes the key if this program owns it. */
@@ -66,7 +66,7 @@ final class OwnWriteTracker {
         for (long earlier : leases) {
             branches = boundTo(earlier).then(Delete.key(key)).otherwise(branches);
         }
-        return branches;
+        return Txn.of(branches);
     }
 
     private Txn boundTo(long lease) {
@@ -77,7 +77,10 @@ final class OwnWriteTracker {
      * Whether the transaction wrote the key, in whichever of its branches. The last branch is empty and writes nothing.
      */
     static boolean hasWritten(TxnResult result) {
-        TxnResult branch = result;
+        if (!(result.results().get(0) instanceof TxnResult nested)) {
+            return true;
+        }
+        TxnResult branch = nested;
         while (!branch.succeeded()) {
             branch = branch.txn(0);
         }

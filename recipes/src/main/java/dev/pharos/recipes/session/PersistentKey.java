@@ -9,7 +9,6 @@ import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
@@ -18,6 +17,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
@@ -36,10 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Guarantee.</b> While the session has a lease and the cluster can be reached, the key exists with the newest
  * value. It is written again after a lost lease was replaced, and after somebody deleted it. A key that somebody else
- * owns is never overwritten.
+ * owns is never overwritten. After {@link #close}, no request that the network has delayed brings the key back.
  *
- * <p><b>Limits.</b> With {@link Session#open}, the key is gone for good when the lease is lost. If a write got no
- * response right before the key was closed, it may still be applied, and the key then stays as long as the lease.
+ * <p><b>Limits.</b> With {@link Session#open}, the key is gone for good when the lease is lost.
  *
  * <p>Thread-safe. One write is in flight at a time.
  */
@@ -50,22 +49,15 @@ public final class PersistentKey implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
-    /**
-     * How long {@link #retire} looks out for a write that had no response. Servers give up on a request much earlier.
-     */
-    private static final long LATE_WRITE_SECONDS = 60;
-
     private final Session session;
 
     private final Client client;
     private final OwnWriteTracker tracker;
+    private final WriteFence fence;
     private final Executor callbacks;
     private final List<Consumer<PersistentKeyState>> listeners = new CopyOnWriteArrayList<>();
 
     /** Completes when nothing is left to write: the key was closed and deleted, or the session has ended. */
-    private final CompletableFuture<Void> finished = new CompletableFuture<>();
-
-    /** Completes when this object won't write any more. */
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     private final Watcher watcher;
@@ -95,15 +87,14 @@ public final class PersistentKey implements AutoCloseable {
 
     private boolean needsDeletion;
 
-    private boolean hasUnansweredWrite;
-
     private PersistentKeyState state = PersistentKeyState.PENDING;
     private CompletableFuture<Long> written = new CompletableFuture<>();
 
-    private PersistentKey(Session session, OwnWriteTracker tracker, Bytes value) {
+    private PersistentKey(Session session, OwnWriteTracker tracker, Bytes value, List<String> fencePrefixes) {
         this.session = session;
         this.client = session.client();
         this.tracker = tracker;
+        this.fence = session.newFence(fencePrefixes);
         this.value = value;
         this.callbacks = client.dispatcher().serialExecutor();
         this.watcher = client.watchAsync(WatchOptions.key(tracker.key()).withInitialState(), new WatchListener() {
@@ -148,12 +139,23 @@ public final class PersistentKey implements AutoCloseable {
 
     /** Starts to keep the key, without waiting for the first write; see {@link #whenPresent}. */
     public static PersistentKey start(Session session, Bytes key, Bytes value) {
-        return new PersistentKey(session, new OwnWriteTracker(key, false), value);
+        return new PersistentKey(session, new OwnWriteTracker(key, false), value, List.of(WriteFence.SHARED_PREFIX));
     }
 
     /** Starts to keep the key, and first overwrites whatever is there. The previous owner then leaves the key alone. */
     public static PersistentKey takeOver(Session session, Bytes key, Bytes value) {
-        return new PersistentKey(session, new OwnWriteTracker(key, true), value);
+        return new PersistentKey(session, new OwnWriteTracker(key, true), value, List.of(WriteFence.SHARED_PREFIX));
+    }
+
+    /**
+     * Starts to keep the key, for a caller that knows another place for the fence key that its user may write.
+     *
+     * @hidden
+     */
+    @Internal
+    public static PersistentKey start(Session session, Bytes key, Bytes value, boolean takesOver, String fencePrefix) {
+        return new PersistentKey(
+                session, new OwnWriteTracker(key, takesOver), value, List.of(WriteFence.SHARED_PREFIX, fencePrefix));
     }
 
     public void update(String newValue) {
@@ -293,23 +295,22 @@ public final class PersistentKey implements AutoCloseable {
         }
         if (state == PersistentKeyState.PENDING) {
             Bytes next = value;
-            commit(tracker.put(next, current.id()), result -> onWritten(next, current, result));
+            commit(current, tracker.put(next, current.id()), result -> onWritten(next, current, result));
         } else if (needsDeletion) {
             needsDeletion = false;
-            commit(tracker.delete(), result -> finished.complete(null));
+            commit(current, tracker.delete(), result -> released.complete(null));
         }
     }
 
-    private void commit(Txn txn, Consumer<TxnResult> then) {
+    private void commit(KeepAliveLease current, Txn txn, Consumer<TxnResult> then) {
         writing = true;
-        client.kv().async().commit(txn).whenComplete((result, failure) -> {
+        client.dispatcher().dispatch(fence.send(current.id(), txn)).whenComplete((result, failure) -> {
             synchronized (this) {
                 noteOutcome(failure);
                 if (failure == null) {
                     then.accept(result);
                     writeNext();
                 } else {
-                    hasUnansweredWrite |= CompletionCause.of(failure) instanceof CallOutcomeUnknownException;
                     needsDeletion = state == PersistentKeyState.CLOSED;
                     delay = backoff.after(failure);
                     delay.thenRunAsync(this::writeNext, client.dispatcher().serialExecutor());
@@ -391,14 +392,9 @@ public final class PersistentKey implements AutoCloseable {
         for (WatchEvent event : batch.events()) {
             watchedRevision = event.keyValue().modRevision();
             boolean isOwn = event.isPut() && tracker.isOwnLease(event.keyValue().lease());
-            if (isOwn && state == PersistentKeyState.CLOSED && hasUnansweredWrite) {
-                needsDeletion = true;
-                write();
-            }
             boolean isNewest =
                     isOwn && event.keyValue().value().equals(value) && state != PersistentKeyState.OWNED_BY_OTHER;
             if (!isNewest && tracker.recordForeignWrite(event.keyValue().modRevision())) {
-                // An unanswered write of this program may be applied late, and overwrite a newer value.
                 rewrite(event.isPut() && !isOwn ? PersistentKeyState.OWNED_BY_OTHER : PersistentKeyState.PENDING);
             }
         }
@@ -410,12 +406,9 @@ public final class PersistentKey implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (startClosing()) {
-            watcher.close();
-            finished.thenRun(() -> released.complete(null));
-        }
+        startClosing();
         if (hasLease()) {
-            Futures.awaitCompletion(finished, CLOSE_TIMEOUT);
+            Futures.awaitCompletion(released, CLOSE_TIMEOUT);
         }
     }
 
@@ -424,48 +417,29 @@ public final class PersistentKey implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but doesn't wait, and deletes the key again if a write without a response is applied late.
-     * Until the future completes, nothing else may keep this key with the same session.
-     *
-     * @hidden
+     * Like {@link #close}, but doesn't wait. The future completes when the key is deleted or the session has ended.
+     * Until then, nothing else may keep this key with the same session.
      */
-    @Internal
-    public CompletableFuture<Void> retire() {
-        if (startClosing()) {
-            finished.thenRun(() -> {
-                if (!hasUnansweredWrite()) {
-                    released.complete(null);
-                }
-                released.completeOnTimeout(null, LATE_WRITE_SECONDS, TimeUnit.SECONDS);
-            });
-        }
-        return released.copy();
+    public CompletableFuture<Void> closeAsync() {
+        startClosing();
+        return client.dispatcher().dispatch(released.copy());
     }
 
-    private synchronized boolean hasUnansweredWrite() {
-        return hasUnansweredWrite;
-    }
-
-    /** Returns false if the key was closed before. */
-    private synchronized boolean startClosing() {
+    private synchronized void startClosing() {
         if (state == PersistentKeyState.CLOSED) {
-            return false;
+            return;
         }
         setState(PersistentKeyState.CLOSED);
         session.onKeyClosed();
         written.completeExceptionally(new IllegalStateException("the key is closed"));
         needsDeletion = true;
-        released.thenRun(() -> {
-            finished.complete(null);
-            watcher.close();
-            leaseSubscription.close();
-        });
+        watcher.close();
+        released.thenRun(leaseSubscription::close);
         // A lost lease may be resumed, so a key that was written with it is deleted when there is a lease again.
         if (lease == null && !tracker.mayHaveWritten()) {
             released.complete(null);
         }
         writeNow();
-        return true;
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
@@ -43,6 +44,7 @@ public final class Session implements AutoCloseable {
     private final Duration ttl;
     private final OnLoss onLoss;
     private final Executor callbacks;
+    private final WriteFence.Context fences;
     private final List<SessionListener> listeners = new ArrayList<>();
 
     /** For lease requests that fail; each request hands it over to the next. */
@@ -64,8 +66,11 @@ public final class Session implements AutoCloseable {
     /** A lost lease that may still exist and is to be renewed again; 0 for none. Handed over like the backoff. */
     private long resumable;
 
-    /** Whether a key was closed that the lease may have had. A cluster that was restored could have it again. */
-    private volatile boolean hasClosedKey;
+    /**
+     * Whether the lease may have a key that nothing would delete: a closed one, which a restored cluster could have
+     * again, or one from a write that could not be fenced.
+     */
+    private volatile boolean isUnsafeToResume;
 
     private enum OnLoss {
         END,
@@ -78,6 +83,7 @@ public final class Session implements AutoCloseable {
         this.ttl = ttl;
         this.onLoss = onLoss;
         this.callbacks = client.dispatcher().serialExecutor();
+        this.fences = new WriteFence.Context(client, 0, this::abandon);
     }
 
     /**
@@ -144,7 +150,12 @@ public final class Session implements AutoCloseable {
         return current;
     }
 
-    /** Returns an exception that says why there is no lease now. */
+    /**
+     * Returns an exception that says why there is no lease now.
+     *
+     * @hidden
+     */
+    @Internal
     public synchronized SessionLostException noLeaseException() {
         if (lease.isCompletedExceptionally()) {
             return ((SessionLostException)
@@ -159,6 +170,34 @@ public final class Session implements AutoCloseable {
     /** Why the last lease request failed, if there is no lease now for that reason. */
     public synchronized Optional<SessionLostException> requestFailure() {
         return Optional.ofNullable(requestFailure);
+    }
+
+    /**
+     * Returns whether this is the id of the current lease.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean hasLease(long id) {
+        KeepAliveLease current = current();
+        return current != null && current.id() == id;
+    }
+
+    /**
+     * Creates a fence for writes that bind keys to this session's leases.
+     *
+     * @hidden
+     */
+    @Internal
+    public WriteFence newFence(List<String> prefixes) {
+        return new WriteFence(fences, prefixes);
+    }
+
+    private synchronized void abandon(long id) {
+        isUnsafeToResume = true;
+        if (held != null && held.id() == id) {
+            held.abandon();
+        }
     }
 
     private synchronized @Nullable KeepAliveLease current() {
@@ -220,8 +259,8 @@ public final class Session implements AutoCloseable {
 
     private void requestLease() {
         resetRequest();
-        if (hasClosedKey) {
-            hasClosedKey = false;
+        if (isUnsafeToResume) {
+            isUnsafeToResume = false;
             resumable = 0;
         }
         CompletableFuture<KeepAliveLease> next = resumable == 0
@@ -247,7 +286,7 @@ public final class Session implements AutoCloseable {
     }
 
     void onKeyClosed() {
-        hasClosedKey = true;
+        isUnsafeToResume = true;
     }
 
     private synchronized void resetRequest() {
@@ -295,7 +334,10 @@ public final class Session implements AutoCloseable {
     /**
      * Whether an operation that failed under this session may succeed when it is retried. If it failed because the
      * lease was lost, a recovering session gets another one.
+     *
+     * @hidden
      */
+    @Internal
     public boolean isTransient(Throwable failure) {
         Throwable cause = SessionLostException.causeOf(failure);
         return cause instanceof CallFailedException call
@@ -312,6 +354,7 @@ public final class Session implements AutoCloseable {
                 return;
             }
             held = granted;
+            fences.forgetPermissions();
             waitingForLease = lease;
             waitingForRequest = request;
             requestFailure = null;

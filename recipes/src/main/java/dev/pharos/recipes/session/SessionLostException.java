@@ -1,6 +1,7 @@
 package dev.pharos.recipes.session;
 
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 
@@ -19,19 +20,32 @@ public final class SessionLostException extends RuntimeException {
     /**
      * Returns the cause of a failed future, for callers that work under a session's lease: if the servers don't know
      * the lease, it is lost.
+     *
+     * @hidden
      */
+    @Internal
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = CompletionCause.of(failure);
         boolean isLeaseLost = cause instanceof CallFailedException call && call.is(EtcdError.LEASE_NOT_FOUND);
         return isLeaseLost ? new SessionLostException("the session's lease doesn't exist any more", cause) : cause;
     }
 
-    /** Returns a copy with the stack trace of this thread, and this exception as its cause. */
+    /**
+     * Returns a copy with the stack trace of this thread, and this exception as its cause.
+     *
+     * @hidden
+     */
+    @Internal
     public SessionLostException rethrown() {
         return new SessionLostException(String.valueOf(getMessage()), this);
     }
 
-    /** Returns a copy whose message starts with the operation that failed. */
+    /**
+     * Returns a copy whose message starts with the operation that failed.
+     *
+     * @hidden
+     */
+    @Internal
     public SessionLostException withContext(String context) {
         return new SessionLostException(context + ": " + getMessage(), this);
     }

@@ -68,7 +68,7 @@ public final class Stm {
         return new Stm(client, IsolationLevel.SERIALIZABLE_SNAPSHOT, DEFAULT_MAX_ATTEMPTS, List.of());
     }
 
-    public Stm isolation(IsolationLevel level) {
+    public Stm withIsolation(IsolationLevel level) {
         return new Stm(client, level, maxAttempts, guards);
     }
 
@@ -81,7 +81,7 @@ public final class Stm {
     }
 
     /** Commits only while these conditions hold, such as the guard of a lock or a leadership. */
-    public Stm guardedBy(Compare... conditions) {
+    public Stm withGuard(Compare... conditions) {
         return new Stm(client, isolation, maxAttempts, List.of(conditions));
     }
 

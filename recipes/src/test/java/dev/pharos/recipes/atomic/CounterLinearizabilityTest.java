@@ -25,7 +25,7 @@ final class CounterLinearizabilityTest {
     private static RecordedOperation<Long, Long> count(DistributedAtomicLong counter, int number, long added) {
         long start = System.nanoTime();
         try {
-            long result = added == 0 ? counter.get() : counter.addAndGet(added);
+            long result = added == 0 ? counter.get() : counter.add(added);
             return RecordedOperation.completed(number, added, start, System.nanoTime(), result);
         } catch (CallOutcomeUnknownException lost) {
             return RecordedOperation.unknown(number, added, start);

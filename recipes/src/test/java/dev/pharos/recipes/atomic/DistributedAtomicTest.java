@@ -33,15 +33,29 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_counter_has_the_operations_of_curator() {
+        DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n");
+        assertThat(counter.compareAndSet(1, 2)).isFalse();
+        assertThat(counter.initialize(10)).isTrue();
+        assertThat(counter.initialize(20)).isFalse();
+        assertThat(counter.decrement()).isEqualTo(9);
+        assertThat(counter.subtract(4)).isEqualTo(5);
+        DistributedAtomicLong.of(client, "n").forceSet(7);
+        assertThat(counter.compareAndSet(5, 6)).isFalse();
+        assertThat(counter.compareAndSet(7, 8)).isTrue();
+        assertThat(stored("n")).isEqualTo("8");
+    }
+
+    @Test
     void a_counter_starts_at_zero_and_is_stored_in_decimal_digits() {
         DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n");
         assertThat(counter.get()).isZero();
-        assertThat(counter.incrementAndGet()).isEqualTo(1);
-        assertThat(counter.addAndGet(41)).isEqualTo(42);
+        assertThat(counter.increment()).isEqualTo(1);
+        assertThat(counter.add(41)).isEqualTo(42);
         assertThat(stored("n")).isEqualTo("42");
-        assertThat(counter.addAndGet(-50)).isEqualTo(-8);
+        assertThat(counter.add(-50)).isEqualTo(-8);
         counter.reset();
-        assertThat(counter.incrementAndGet()).isEqualTo(1);
+        assertThat(counter.increment()).isEqualTo(1);
     }
 
     @Test
@@ -50,7 +64,7 @@ final class DistributedAtomicTest extends SharedServerTestBase {
                 List.of(DistributedAtomicLong.of(client, "n"), DistributedAtomicLong.of(client, "n"));
         List<CompletableFuture<Long>> numbers = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
-            numbers.add(counters.get(i % 2).addAndGetAsync(1));
+            numbers.add(counters.get(i % 2).addAsync(1));
         }
         assertThat(numbers.stream().map(CompletableFuture::join))
                 .containsExactlyInAnyOrderElementsOf(
@@ -62,7 +76,7 @@ final class DistributedAtomicTest extends SharedServerTestBase {
         DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n");
         List<CompletableFuture<Long>> numbers = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
-            numbers.add(counter.addAndGetAsync(1));
+            numbers.add(counter.addAsync(1));
         }
         numbers.forEach(CompletableFuture::join);
         assertThat(client.kv().get("n").orElseThrow().version()).isLessThan(500);
@@ -73,11 +87,11 @@ final class DistributedAtomicTest extends SharedServerTestBase {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(server.endpoint());
                 Client lossy = Client.connect(proxy.endpoint())) {
             DistributedAtomicLong counter = DistributedAtomicLong.of(lossy, "n");
-            counter.addAndGet(5);
+            counter.add(5);
             proxy.dropResponses();
-            CompletableFuture<Long> result = counter.addAndGetAsync(1);
+            CompletableFuture<Long> result = counter.addAsync(1);
             Await.until(() -> stored("n").equals("6"));
-            DistributedAtomicLong.of(client, "n").addAndGet(1);
+            DistributedAtomicLong.of(client, "n").add(1);
             proxy.heal();
             assertThat(result.join()).isEqualTo(6);
             assertThat(counter.get()).isEqualTo(7);
@@ -87,15 +101,15 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     @Test
     void an_overflow_changes_nothing() {
         DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n");
-        counter.addAndGet(Long.MAX_VALUE);
-        assertThatThrownBy(counter::incrementAndGet).isInstanceOf(ArithmeticException.class);
+        counter.add(Long.MAX_VALUE);
+        assertThatThrownBy(counter::increment).isInstanceOf(ArithmeticException.class);
         assertThat(counter.get()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
     void a_value_that_is_not_a_number_is_not_changed() {
         client.kv().put("n", "seven");
-        assertThatThrownBy(() -> DistributedAtomicLong.of(client, "n").incrementAndGet())
+        assertThatThrownBy(() -> DistributedAtomicLong.of(client, "n").increment())
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("seven");
         assertThat(stored("n")).isEqualTo("seven");
@@ -107,7 +121,7 @@ final class DistributedAtomicTest extends SharedServerTestBase {
         BlockingQueue<Long> received = new LinkedBlockingQueue<>();
         Subscription subscription = counter.addListener(received::add);
         assertThat(received.take()).isZero();
-        counter.incrementAndGet();
+        counter.increment();
         assertThat(received.take()).isEqualTo(1);
         counter.reset();
         assertThat(received.take()).isZero();

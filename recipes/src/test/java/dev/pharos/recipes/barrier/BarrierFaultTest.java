@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.Client;
-import dev.pharos.recipes.DelayingProxy;
 import dev.pharos.recipes.PrefixKeys;
 import dev.pharos.recipes.ServerMetrics;
 import dev.pharos.recipes.session.Session;
@@ -124,29 +123,5 @@ final class BarrierFaultTest {
         pair();
         first.proxy.heal();
         assertThatThrownBy(entered::join).hasCauseInstanceOf(SessionLostException.class);
-    }
-
-    @Test
-    void a_late_write_does_not_bring_back_a_participant_that_left() throws Exception {
-        DelayingProxy proxy = resources.push(DelayingProxy.to(cluster));
-        DistributedDoubleBarrier participant =
-                DistributedDoubleBarrier.of(session(client(proxy.endpoints()), TTL), "step", 1);
-        proxy.delayRequests();
-        assertThat(participant.enter(LONG)).isTrue();
-        assertThat(participant.leave(LONG)).isTrue();
-        proxy.deliverRequests();
-        assertThat(waiters.list()).isEmpty();
-    }
-
-    @Test
-    void a_barrier_that_was_released_is_not_held_again_by_a_late_write() throws Exception {
-        DelayingProxy proxy = resources.push(DelayingProxy.to(cluster));
-        Client delayed = client(proxy.endpoints());
-        delayed.kv().get("any");
-        proxy.delayRequests();
-        DistributedBarrier.of(delayed, "held").hold();
-        DistributedBarrier.of(client, "held").release();
-        proxy.deliverRequests();
-        assertThat(DistributedBarrier.of(client, "held").isHeld()).isFalse();
     }
 }

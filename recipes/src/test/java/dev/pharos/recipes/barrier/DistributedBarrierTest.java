@@ -27,16 +27,16 @@ final class DistributedBarrierTest extends SharedServerTestBase {
     @Test
     void a_held_barrier_blocks_until_it_is_released() throws InterruptedException {
         DistributedBarrier barrier = DistributedBarrier.of(client, "barrier");
-        assertThat(barrier.await(LONG)).isTrue();
-        barrier.hold();
-        barrier.hold();
-        assertThat(barrier.isHeld()).isTrue();
-        assertThat(barrier.await(SHORT)).isFalse();
-        CompletableFuture<Void> released = barrier.awaitAsync();
+        assertThat(barrier.waitOnBarrier(LONG)).isTrue();
+        barrier.setBarrier();
+        barrier.setBarrier();
+        assertThat(barrier.isSet()).isTrue();
+        assertThat(barrier.waitOnBarrier(SHORT)).isFalse();
+        CompletableFuture<Void> released = barrier.waitOnBarrierAsync();
         // Nothing shows when the wait has begun, and a release before that doesn't count.
         Await.until(() -> {
-            barrier.release();
-            barrier.hold();
+            barrier.removeBarrier();
+            barrier.setBarrier();
             return released.isDone();
         });
         released.join();
@@ -46,10 +46,10 @@ final class DistributedBarrierTest extends SharedServerTestBase {
     void a_barrier_is_released_when_its_session_ends() throws InterruptedException {
         DistributedBarrier barrier = DistributedBarrier.of(client, "barrier");
         try (Session session = Session.open(client, Duration.ofSeconds(60))) {
-            barrier.hold(session);
-            assertThat(barrier.isHeld()).isTrue();
+            barrier.setBarrier(session);
+            assertThat(barrier.isSet()).isTrue();
         }
-        assertThat(barrier.await(LONG)).isTrue();
+        assertThat(barrier.waitOnBarrier(LONG)).isTrue();
     }
 
     @Test

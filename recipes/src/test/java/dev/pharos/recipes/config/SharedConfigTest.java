@@ -29,7 +29,7 @@ final class SharedConfigTest extends OwnServerTestBase {
     private record Shipping(int days, String city) {}
 
     private ConfigOptions options() {
-        return ConfigOptions.defaults().withCacheFolder(folder.resolve("cache"));
+        return ConfigOptions.defaults().withCacheDirectory(folder.resolve("cache"));
     }
 
     private SharedConfig<Shipping> open(Client with) {

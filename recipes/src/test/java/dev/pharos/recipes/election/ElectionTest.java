@@ -63,6 +63,21 @@ final class ElectionTest extends SharedServerTestBase {
     }
 
     @Test
+    void an_election_ignores_those_whose_names_start_with_its_own() throws InterruptedException {
+        Election.of(session, name + "/shard").campaign("nested", LONG).orElseThrow();
+        BlockingQueue<Optional<Candidate>> observed = new LinkedBlockingQueue<>();
+        resources.push(election.observe(observed::add));
+        assertThat(observed.take()).isEmpty();
+        assertThat(election.leader()).isEmpty();
+
+        LeaderLatch latch = resources.push(LeaderLatch.of(election, "outer"));
+        latch.start();
+        latch.await();
+        assertThat(latch.getParticipants()).extracting(Candidate::value).containsExactly(latch.getId());
+        assertThat(observed.take()).isEqualTo(latch.getLeader());
+    }
+
+    @Test
     void the_first_candidate_leads_until_it_resigns() throws InterruptedException {
         assertThat(election.leader()).isEmpty();
         Leadership first = campaign("a");

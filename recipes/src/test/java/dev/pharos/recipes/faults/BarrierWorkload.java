@@ -13,13 +13,13 @@ final class BarrierWorkload implements Workload {
         DistributedBarrier barrier = DistributedBarrier.of(program.client(), "gate");
         return random -> {
             if (random.nextBoolean()) {
-                if (!barrier.await(LONG)) {
+                if (!barrier.waitOnBarrier(LONG)) {
                     throw new AssertionError("nobody released the barrier");
                 }
                 return true;
             }
             try {
-                barrier.hold(program.session());
+                barrier.setBarrier(program.session());
             } finally {
                 release(barrier);
             }
@@ -30,7 +30,7 @@ final class BarrierWorkload implements Workload {
     private static void release(DistributedBarrier barrier) {
         while (!Thread.currentThread().isInterrupted()) {
             try {
-                barrier.release();
+                barrier.removeBarrier();
                 return;
             } catch (CallFailedException unavailable) {
                 // Retries, because no other program releases the barrier.

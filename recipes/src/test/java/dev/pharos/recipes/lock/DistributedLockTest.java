@@ -16,6 +16,7 @@ import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -99,8 +100,8 @@ final class DistributedLockTest extends SharedServerTestBase {
         first.close();
         try (LockHandle second = lock.tryAcquire().orElseThrow()) {
             assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
-            assertThat(first.isHeldSafely()).isFalse();
-            assertThat(second.isHeldSafely()).isTrue();
+            assertThat(first.isHeld()).isFalse();
+            assertThat(second.isHeld()).isTrue();
         }
         keys.awaitCount(0);
     }
@@ -111,8 +112,8 @@ final class DistributedLockTest extends SharedServerTestBase {
         DistributedLock same = DistributedLock.of(session, "lock");
         assertThatThrownBy(() -> same.acquire(LONG))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("this thread holds lock already", "reentrantFor");
-        assertThatThrownBy(() -> lock.reentrantFor("a").tryAcquire(LONG)).isInstanceOf(IllegalStateException.class);
+                .hasMessageContainingAll("this thread holds lock already", "asJdkLock");
+        assertThatThrownBy(() -> lock.asJdkLock().lock()).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> DistributedLock.of(client, "lock").acquire(LONG))
                 .isInstanceOf(IllegalStateException.class);
         assertThat(same.tryAcquire()).isEmpty();
@@ -196,7 +197,7 @@ final class DistributedLockTest extends SharedServerTestBase {
                             "lock was not acquired within 3s from " + client.endpoints(),
                             "held by session " + Long.toHexString(other.lease().id()) + " (pid "
                                     + ProcessHandle.current().pid(),
-                            "1 more before this one",
+                            "1 more in the queue",
                             "etcdctl lease revoke "
                                     + Long.toHexString(other.lease().id()));
             first.close();
@@ -218,7 +219,7 @@ final class DistributedLockTest extends SharedServerTestBase {
             assertThatThrownBy(() -> lock.acquire(LONG)).isInstanceOf(InterruptedException.class);
             assertThat(Thread.interrupted()).isFalse();
             keys.awaitCount(1);
-            assertThat(first.isHeldSafely()).isTrue();
+            assertThat(first.isHeld()).isTrue();
         }
     }
 
@@ -229,7 +230,7 @@ final class DistributedLockTest extends SharedServerTestBase {
             keys.awaitCount(2);
             second.cancel(true);
             keys.awaitCount(1);
-            assertThat(first.isHeldSafely()).isTrue();
+            assertThat(first.isHeld()).isTrue();
         }
         for (int times = 0; times < 20; times++) {
             CompletableFuture<LockHandle> raced = lock.acquireAsync();
@@ -243,30 +244,34 @@ final class DistributedLockTest extends SharedServerTestBase {
     }
 
     @Test
-    void an_owner_can_reenter_and_others_wait_until_all_its_handles_are_closed() throws InterruptedException {
-        LockHandle outer = lock.reentrantFor("a").acquire(LONG);
-        LockHandle inner = lock.reentrantFor("a").acquire(LONG);
-        assertThat(inner.fencingToken()).isEqualTo(outer.fencingToken());
-        assertThat(lock.reentrantFor("b").tryAcquire()).isEmpty();
-        outer.close();
-        outer.close();
-        assertThat(lock.reentrantFor("b").tryAcquire()).isEmpty();
-        assertThat(inner.isHeldSafely()).isTrue();
-        inner.close();
-        lock.reentrantFor("b").tryAcquire().orElseThrow().close();
-        assertThat(keys.list()).isEmpty();
+    void a_call_that_has_timed_out_is_not_in_the_way_of_the_next_one() throws InterruptedException {
+        LockHandle first = lock.acquireAsync().join();
+        assertThatThrownBy(() -> lock.acquire(SHORT))
+                .hasMessageContaining("another caller that uses the same session")
+                .hasMessageNotContaining("revoke");
+        assertThat(lock.tryAcquire(SHORT)).isEmpty();
+        assertThat(keys.list()).hasSize(1);
+        first.close();
+        assertThat(lock.tryAcquire()).isPresent();
     }
 
     @Test
-    void different_owners_may_wait_for_each_other_on_one_thread() throws InterruptedException {
-        LockHandle first = lock.reentrantFor("a").acquire(LONG);
-        Thread other = new Thread(() -> {
-            keys.awaitCount(2);
-            first.close();
-        });
-        other.start();
-        lock.reentrantFor("b").acquire(LONG).close();
-        other.join();
+    void names_that_look_like_paths_are_independent() throws InterruptedException {
+        DistributedLock nested = DistributedLock.of(session, "lock/42");
+        LockHandle older = nested.acquire(LONG);
+        LockHandle holder = lock.tryAcquire().orElseThrow();
+        LockHandle newer = DistributedLock.of(session, "lock/43").acquire(LONG);
+        assertThat(lock.tryAcquire()).isEmpty();
+        assertThat(lock.tryAcquireAsync().join()).isEmpty();
+
+        CompletableFuture<LockHandle> waiter = lock.acquireAsync();
+        keys.awaitCount(4);
+        assertThat(DistributedReadWriteLock.of(session, "lock").writeLock().tryAcquire(SHORT))
+                .isPresent();
+        assertThat(waiter).isNotDone();
+        holder.close();
+        waiter.join().close();
+        assertThat(List.of(older, newer)).allMatch(LockHandle::isHeld);
     }
 
     @Test
@@ -285,11 +290,10 @@ final class DistributedLockTest extends SharedServerTestBase {
     @Test
     void a_holder_notices_that_its_lease_was_revoked() throws InterruptedException {
         try (Session brief = Session.open(client, Duration.ofSeconds(5));
-                LockHandle handle =
-                        DistributedLock.of(brief, "lock").reentrantFor(this).acquire(LONG)) {
+                LockHandle handle = DistributedLock.of(brief, "lock").acquire(LONG)) {
             client.leases().revoke(brief.lease().id());
             handle.lost().join();
-            assertThat(handle.isHeldSafely()).isFalse();
+            assertThat(handle.isHeld()).isFalse();
             assertThat(handle.remaining()).isZero();
         }
         lock.tryAcquire().orElseThrow().close();
@@ -299,7 +303,7 @@ final class DistributedLockTest extends SharedServerTestBase {
     void closing_the_session_releases_the_lock() throws InterruptedException {
         LockHandle handle = lock.acquire(LONG);
         session.close();
-        assertThat(handle.isHeldSafely()).isFalse();
+        assertThat(handle.isHeld()).isFalse();
         handle.lost().join();
         assertThatThrownBy(() -> lock.acquire(LONG)).isInstanceOf(SessionLostException.class);
         assertThatThrownBy(() -> lock.tryAcquire()).isInstanceOf(SessionLostException.class);
@@ -317,7 +321,7 @@ final class DistributedLockTest extends SharedServerTestBase {
             Duration left = lease.remaining();
             assertThat(handle.remaining()).isLessThanOrEqualTo(left.minus(margin));
             handle.lost().join();
-            assertThat(handle.isHeldSafely()).isFalse();
+            assertThat(handle.isHeld()).isFalse();
         }
     }
 
@@ -325,7 +329,7 @@ final class DistributedLockTest extends SharedServerTestBase {
     void acquiring_waits_until_a_recovering_session_has_a_lease() throws InterruptedException {
         try (Session recovering = Session.openRecovering(client, TTL);
                 LockHandle handle = DistributedLock.of(recovering, "lock").acquire(LONG)) {
-            assertThat(handle.isHeldSafely()).isTrue();
+            assertThat(handle.isHeld()).isTrue();
         }
     }
 

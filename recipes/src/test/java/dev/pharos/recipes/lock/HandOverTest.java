@@ -9,6 +9,8 @@ import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.internal.QueueMembership;
+import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +49,8 @@ final class HandOverTest implements ClientMetrics {
                 client.kv().get("none");
                 return client.hasOwnCalls();
             });
-            client.awaitTurn("lock", "lock/holder", holder).join();
+            client.awaitTurn(new QueueMembership(Bytes.fromUtf8("lock"), List.of()), "lock/holder", holder)
+                    .join();
             // Calls are counted after their futures are complete.
             Await.until(() -> calls.contains("Turns/AwaitTurn"));
             calls.clear();

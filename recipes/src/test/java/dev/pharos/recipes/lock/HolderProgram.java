@@ -38,7 +38,7 @@ final class HolderProgram {
     }
 
     private static String state(LockHandle handle) {
-        return "safe " + handle.isHeldSafely() + ", writes " + writes(handle);
+        return "safe " + handle.isHeld() + ", writes " + writes(handle);
     }
 
     private static boolean writes(LockHandle handle) {

@@ -71,7 +71,7 @@ final class LockFaultTest {
             try {
                 assertThat(next).isNotDone();
                 handle.closeAsync().join();
-                assertThat(next.join().isHeldSafely()).isTrue();
+                assertThat(next.join().isHeld()).isTrue();
             } finally {
                 leader.start();
             }

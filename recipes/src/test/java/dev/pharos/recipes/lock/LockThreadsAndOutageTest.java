@@ -6,24 +6,33 @@ import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.server.embedded.LocalClusterExtension;
 import dev.pharos.testservers.FaultInjectingProxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
-@ExtendWith(LocalClusterExtension.class)
 final class LockThreadsAndOutageTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @AutoClose
+    private static LocalCluster cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path directory) throws InterruptedException {
+        cluster = LocalCluster.start(directory);
+    }
 
     private static CompletableFuture<String> threadOf(CompletableFuture<?> future) {
         return future.thenApply(done -> Thread.currentThread().getName());
     }
 
     @Test
-    void code_of_the_application_never_runs_on_the_network_thread(LocalCluster cluster) throws InterruptedException {
+    void code_of_the_application_never_runs_on_the_network_thread() throws InterruptedException {
         try (Client client = Client.connect(cluster.endpoint());
                 Session session = Session.open(client, TIMEOUT)) {
             DistributedLock lock = DistributedLock.of(session, "threads");
@@ -41,7 +50,7 @@ final class LockThreadsAndOutageTest {
 
     @Test
     @Tag("long")
-    void a_lock_that_was_given_up_in_an_outage_is_free_although_the_cluster_keeps_its_lease(LocalCluster cluster)
+    void a_lock_that_was_given_up_in_an_outage_is_free_although_the_cluster_keeps_its_lease()
             throws InterruptedException {
         try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
                 Client direct = Client.connect(cluster.endpoint());

@@ -43,7 +43,7 @@ final class PausedHolderTest {
                     Signals.send("CONT", holder);
                     assertThat(output.readLine())
                             .isEqualTo("lock: safe false, writes false; permit: safe false, writes false");
-                    assertThat(next.isHeldSafely() && permit.isHeldSafely()).isTrue();
+                    assertThat(next.isHeld() && permit.isHeld()).isTrue();
                 }
             } finally {
                 holder.destroyForcibly();

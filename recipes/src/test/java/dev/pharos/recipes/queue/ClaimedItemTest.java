@@ -55,7 +55,7 @@ final class ClaimedItemTest extends SharedServerTestBase {
         ClaimedItem claim = take();
         Txn result = Txn.when(Compare.exists("account")).then(Put.of("paid", "1"));
         assertThat(claim.ack(result)).isFalse();
-        assertThat(claim.isHeldSafely()).isTrue();
+        assertThat(claim.isHeld()).isTrue();
         client.kv().put("account", "anna");
         assertThat(claim.ack(result)).isTrue();
         assertThat(client.kv().get("paid")).isPresent();

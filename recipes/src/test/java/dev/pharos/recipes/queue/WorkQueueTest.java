@@ -176,13 +176,13 @@ final class WorkQueueTest extends SharedServerTestBase {
     void an_item_has_one_consumer_at_a_time() throws InterruptedException {
         queue.add("a");
         ClaimedItem first = queue.poll(TIMEOUT).orElseThrow();
-        assertThat(first.isHeldSafely()).isTrue();
+        assertThat(first.isHeld()).isTrue();
         assertThat(queue.poll(Duration.ZERO)).isEmpty();
         first.release();
         ClaimedItem second = queue.poll(TIMEOUT).orElseThrow();
         assertThat(second.attempts()).isEqualTo(2);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
-        assertThat(first.isHeldSafely()).isFalse();
+        assertThat(first.isHeld()).isFalse();
         assertThatThrownBy(first::ack).isInstanceOf(ClaimLostException.class);
         second.ack();
     }
@@ -207,7 +207,7 @@ final class WorkQueueTest extends SharedServerTestBase {
         impatient.add("a");
         ClaimedItem slow = impatient.poll(TIMEOUT).orElseThrow();
         assertThat(queue.poll(TIMEOUT)).isPresent();
-        assertThat(slow.isHeldSafely()).isFalse();
+        assertThat(slow.isHeld()).isFalse();
     }
 
     @Test

@@ -7,11 +7,12 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.model.KeyValue;
-import dev.pharos.recipes.DelayingProxy;
 import dev.pharos.recipes.OwnServerTestBase;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.disk.DirectoryTrees;
+import dev.pharos.testservers.AdversarialProxy;
 import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.testservers.ServerKind;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,28 +66,6 @@ final class PersistentKeyTest extends OwnServerTestBase {
             assertThat(key.state()).isEqualTo(PersistentKeyState.PRESENT);
         }
         assertThat(client.kv().get("a")).isEmpty();
-    }
-
-    @Test
-    void a_retired_key_is_deleted_again_if_an_unanswered_write_comes_late() {
-        try (FaultInjectingProxy proxy = FaultInjectingProxy.forServer(cluster.endpoint());
-                Client behind = Client.connect(proxy.endpoint());
-                Session shared = Session.open(behind, Duration.ofMinutes(10))) {
-            PersistentKey key = PersistentKey.start(shared, "a", "1");
-            key.whenPresent().join();
-            proxy.dropResponses();
-            key.update("2");
-            Await.until(() -> stored().value().toUtf8().equals("2"));
-            proxy.breakConnections();
-            proxy.heal();
-            CompletableFuture<Void> released = key.retire();
-            Await.until(() -> client.kv().get("a").isEmpty());
-
-            client.kv().put(Put.of("a", "2").withLease(shared.lease().id()));
-
-            Await.until(() -> client.kv().get("a").isEmpty());
-            assertThat(released).isNotDone();
-        }
     }
 
     @Test
@@ -224,22 +203,18 @@ final class PersistentKeyTest extends OwnServerTestBase {
     }
 
     @Test
-    void a_late_write_of_an_old_value_is_overwritten() throws Exception {
-        try (DelayingProxy proxy = DelayingProxy.to(cluster);
-                Client delayedClient = Client.builder()
-                        .endpoints(proxy.endpoints())
-                        .callTimeout(Duration.ofSeconds(1))
-                        .build();
-                Session delayedSession = Session.open(delayedClient, Duration.ofSeconds(60));
+    void a_late_write_does_not_replace_a_newer_value() {
+        try (AdversarialProxy network = AdversarialProxy.forServer(cluster.endpoint(), ServerKind.PHAROS);
+                Client delayed = Client.connect(network.endpoint());
+                Session delayedSession = Session.open(delayed, Duration.ofSeconds(60));
                 PersistentKey key = PersistentKey.start(delayedSession, "a", "1")) {
             key.whenPresent().join();
-            proxy.delayRequests();
+            network.holdNextWrite();
             key.update("2");
             key.update("3");
-            key.whenPresent().join();
-            proxy.deliverRequests();
-            client.kv().put("after", "it");
-            Await.until(() -> stored().value().equals(Bytes.fromUtf8("3")));
+            long written = key.whenPresent().join();
+            network.deliverAll();
+            assertThat(stored().modRevision()).isEqualTo(written);
         }
     }
 

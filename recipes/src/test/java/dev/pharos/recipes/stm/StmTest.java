@@ -49,7 +49,7 @@ final class StmTest extends SharedServerTestBase {
     /** Returns how often the function runs if others write during its first run. */
     private int runs(IsolationLevel level, Consumer<Transaction> before, Runnable others, Consumer<Transaction> after) {
         AtomicInteger runs = new AtomicInteger();
-        return Stm.of(client).isolation(level).run(tx -> {
+        return Stm.of(client).withIsolation(level).run(tx -> {
             before.accept(tx);
             if (runs.incrementAndGet() == 1) {
                 others.run();
@@ -187,7 +187,7 @@ final class StmTest extends SharedServerTestBase {
 
     @Test
     void a_failed_guard_ends_the_transaction() {
-        Stm guarded = Stm.of(client).guardedBy(Compare.exists("leader"));
+        Stm guarded = Stm.of(client).withGuard(Compare.exists("leader"));
         assertThatThrownBy(() -> guarded.run(tx -> {
                     tx.put("a", tx.get("b").orElseThrow() + "!");
                     return true;

@@ -46,7 +46,7 @@ public final class ShopServer {
         health.ready().join();
 
         Registration registration = discovery.register(
-                RegistrationRequest.of("shop").withId(id).port("http", port).ttl(Duration.ofSeconds(3)));
+                RegistrationRequest.of("shop").withId(id).withPort("http", port).withTtl(Duration.ofSeconds(3)));
         health.publishTo(registration);
 
         GracefulShutdown.closeOnExit(

@@ -32,8 +32,8 @@ public final class StockServer {
 
         Registration registration = discovery.register(RegistrationRequest.of("stock")
                 .withId(id)
-                .port("grpc", server.getPort())
-                .ttl(Duration.ofSeconds(3)));
+                .withPort("grpc", server.getPort())
+                .withTtl(Duration.ofSeconds(3)));
         health.publishTo(registration);
 
         GracefulShutdown.closeOnExit(

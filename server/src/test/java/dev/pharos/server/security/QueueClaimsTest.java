@@ -127,12 +127,13 @@ class QueueClaimsTest {
 
     @Test
     void a_claim_that_is_cancelled_or_refused_leaves_its_item_to_the_next_one() {
-        put("q/i/a", "q/x/late");
+        put("q/i/a", "q/x/lease-1");
 
         assertThat(idsOf(client.call("Claim", "name: 'q' lease: 1 token: 'late' count: 1")))
                 .isEmpty();
         assertThat(client.outcome("Claim", "name: 'q' lease: 2 count: 1")).isEqualTo("requested lease not found");
         assertThat(client.outcome("Claim", "name: 'q' count: 1")).contains("a claim needs a lease");
-        assertThat(claim(1)).containsExactly("a");
+        assertThat(idsOf(client.call("Claim", "name: 'q' lease: 1 count: 1 fence_revision: 1000000")))
+                .containsExactly("a");
     }
 }

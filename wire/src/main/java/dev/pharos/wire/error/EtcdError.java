@@ -12,6 +12,7 @@ import static io.grpc.Status.Code.UNAUTHENTICATED;
 import static io.grpc.Status.Code.UNAVAILABLE;
 import static io.grpc.Status.Code.UNIMPLEMENTED;
 
+import dev.pharos.wire.Internal;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Arrays;
@@ -189,7 +190,12 @@ public enum EtcdError {
         return mark == Mark.SENT_AS_UNKNOWN ? Status.Code.UNKNOWN : declaredCode;
     }
 
-    /** The code that older servers declare, if it differs. */
+    /**
+     * The code that older servers declare, if it differs.
+     *
+     * @hidden
+     */
+    @Internal
     public Optional<FormerCode> formerCode() {
         return Optional.ofNullable(FORMER_CODES.get(this));
     }

@@ -6,7 +6,7 @@ public final class QueueFolders {
     public static final String CLAIMS = "/c/";
     public static final String ATTEMPTS = "/t/";
     public static final String DELAYED = "/l/";
-    public static final String CANCELLATIONS = "/x/";
+    public static final String FENCES = "/x/";
 
     private QueueFolders() {}
 }

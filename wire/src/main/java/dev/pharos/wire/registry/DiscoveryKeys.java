@@ -76,6 +76,14 @@ public record DiscoveryKeys(String folder) {
         return typePrefix(service, keyType) + id;
     }
 
+    /**
+     * Returns where a user who may only write this service's instances stores its fence keys. They are not instances,
+     * because they have a further slash.
+     */
+    public String fencePrefix(String service) {
+        return typePrefix(service, KeyType.INSTANCE) + ".fence/";
+    }
+
     /** Returns the key of a service's settings. */
     public String settingsKey(String service) {
         return servicePrefix(service) + SETTINGS;

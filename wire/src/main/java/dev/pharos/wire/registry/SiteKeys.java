@@ -1,5 +1,6 @@
 package dev.pharos.wire.registry;
 
+import dev.pharos.wire.Internal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -16,7 +17,10 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * The state of the links has a prefix of its own, which callers may read and which rarely changes.
+ *
+ * @hidden
  */
+@Internal
 public record SiteKeys(String site) {
     /** The prefix of all copies. */
     public static final String COPIES = "sites/";

@@ -2,6 +2,7 @@ package dev.pharos.wire.registry;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +16,9 @@ import java.util.function.Function;
  * The state of a link, which copies one prefix of another site. Immutable.
  *
  * @param prefix of the keys in that site
+ * @hidden
  */
+@Internal
 public record SiteLink(String site, String prefix, State state, Report report) {
     /** How long a copy counts as current after its source has confirmed it. */
     public static final Duration FRESH_TIME = Duration.ofSeconds(10);

@@ -73,11 +73,11 @@ public final class RegisterServiceCommand implements Command {
             RegistrationRequest registrationRequest = RegistrationRequest.of(service)
                     .withAttributes(attributes(runningCommand))
                     .withWeight(Math.toIntExact(arguments.integer("weight")))
-                    .ttl(arguments.duration("ttl"))
-                    .drainTimeout(arguments.duration("grace"));
+                    .withTtl(arguments.duration("ttl"))
+                    .withDrainTimeout(arguments.duration("grace"));
             for (Map.Entry<String, String> port : NameValueArguments.parse(strings(arguments, "port"), "a port")
                     .entrySet()) {
-                registrationRequest = registrationRequest.port(port.getKey(), Integer.parseInt(port.getValue()));
+                registrationRequest = registrationRequest.withPort(port.getKey(), Integer.parseInt(port.getValue()));
             }
             // Otherwise the discovery client would use the ports of this process.
             registrationRequest =

@@ -14,11 +14,12 @@ import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 
 /**
- * Enters a {@link ContenderQueue} and waits until it is first. At most one step is under way at a time; each hands the
- * fields over to the next. When the future is completed, by anybody, no further step follows.
+ * Enters a {@link ContenderQueue} and waits until it is first, or until its {@link WaitLimit} is reached. At most one
+ * step is under way at a time; each hands the fields over to the next. When the future is completed, by anybody, no
+ * further step follows.
  */
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -27,10 +28,8 @@ final class Contender {
 
     private final ContenderQueue queue;
     private final ContenderKeys keys;
-    private final CompletableFuture<HeadPosition> result;
-
-    /** Whether the usual steps run on the network thread, because no code of the application follows them. */
-    private final boolean isDirect;
+    private final WaitLimit limit;
+    private final CompletableFuture<Optional<HeadPosition>> result;
 
     /** The create revision of the keys. */
     private long revision;
@@ -38,11 +37,20 @@ final class Contender {
     /** For watches of the predecessor that the servers ended. */
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
 
-    Contender(ContenderQueue queue, ContenderKeys keys, CompletableFuture<HeadPosition> result, boolean isDirect) {
+    Contender(
+            ContenderQueue queue,
+            ContenderKeys keys,
+            WaitLimit limit,
+            CompletableFuture<Optional<HeadPosition>> result) {
         this.queue = queue;
         this.keys = keys;
+        this.limit = limit;
         this.result = result;
-        this.isDirect = isDirect;
+    }
+
+    void start(String value) {
+        keys.lost().thenRun(() -> fail(keys.lossException()));
+        enter(value, limit.isReached() && !queue.isAdvisory());
     }
 
     /**
@@ -50,60 +58,110 @@ final class Contender {
      * contender also reads the last one. If an earlier attempt has written the keys, they are found again. A contender
      * that gives up deletes its keys only after the write has ended, because a write in flight could be applied after
      * the deletion.
+     *
+     * @param onlyIfEmpty for a contender that will not wait; its keys would only be in the way of others
      */
-    void enter(String value, LongConsumer entered) {
+    private void enter(String value, boolean onlyIfEmpty) {
         Txn entry = Txn.when(Compare.absent(keys.key()))
                 .then(keys.client().hasOwnCalls() ? queue.count() : queue.getLast())
                 .then(keys.puts(value))
                 .otherwise(Get.key(keys.key()));
-        CompletableFuture<TxnResult> written = handOver(keys.sendWithRetries(entry, this::isWaiting));
+        if (onlyIfEmpty) {
+            entry = entry.and(queue.isEmpty()).otherwise(queue.getLast());
+        }
+        CompletableFuture<TxnResult> written = handOver(keys.write(entry, this::mayRetry));
         result.whenComplete((position, failure) -> {
             if (failure != null) {
-                written.whenComplete((result, none) -> keys.release());
+                written.whenComplete((response, none) -> keys.release());
             }
         });
-        keys.lost().thenRun(() -> fail(keys.lossException()));
-        written.whenComplete((response, failure) -> {
-            if (failure != null) {
-                fail(failure);
-            } else if (response.succeeded()) {
+        then(written, response -> {
+            if (response.succeeded()) {
                 revision = response.revision();
-                entered.accept(revision);
                 awaitOlder(response.get(0));
-            } else {
-                revision = response.get(0).first().orElseThrow().createRevision();
-                entered.accept(revision);
+            } else if (response.get(0).first().isPresent()) {
+                revision = response.get(0).first().get().createRevision();
                 checkPosition();
+            } else if (queue.lastContender(response.get(1)).isPresent()) {
+                keys.discard();
+                result.complete(Optional.empty());
+            } else {
+                enter(value, false);
             }
         });
     }
 
     private <T> CompletableFuture<T> handOver(CompletableFuture<T> step) {
-        return isDirect ? step : keys.client().dispatcher().dispatch(step);
+        return limit.isBlocking() ? step : keys.client().dispatcher().dispatch(step);
     }
 
-    private boolean isWaiting() {
-        return !result.isDone();
+    private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
+        step.thenAccept(value -> {
+                    if (!result.isDone()) {
+                        next.accept(value);
+                    }
+                })
+                .exceptionally(failure -> {
+                    fail(failure);
+                    return null;
+                });
+    }
+
+    private boolean mayRetry() {
+        return !result.isDone() && !limit.isReached();
     }
 
     private void fail(Throwable reason) {
         result.completeExceptionally(CompletionCause.of(reason));
     }
 
+    private void succeed() {
+        result.complete(Optional.of(new HeadPosition(keys, revision)));
+    }
+
+    private void awaitOlder(GetResult older) {
+        Optional<KeyValue> last = queue.lastContender(older);
+        if (older.count() == 0) {
+            succeed();
+        } else if (limit.isReached()) {
+            checkPosition();
+        } else if (keys.client().hasOwnCalls()) {
+            awaitTurn();
+        } else if (last.isPresent()) {
+            awaitPredecessor(last.get(), revision);
+        } else {
+            checkPosition();
+        }
+    }
+
+    /** Usually the last older key is the predecessor. If it belongs to a nested queue, all older keys are read. */
+    private void checkPosition() {
+        checkPosition(queue.getLast());
+    }
+
     /**
      * A contender is first if it has no predecessor and its own key exists. The key is gone if the lease ended
      * meanwhile (etcd#11456).
      */
-    private void checkPosition() {
-        Txn request = Txn.of(Get.key(keys.key()), queue.getLast().createdBetween(0, revision - 1));
-        keys.commitWithRetries(request, this::isWaiting).whenComplete((response, failure) -> {
-            if (failure != null) {
-                fail(failure);
-            } else if (isOwnKey(response.get(0))) {
-                awaitPredecessor(response.get(1).first(), response.revision());
-            } else {
+    private void checkPosition(Get olderKeys) {
+        if (result.isDone()) {
+            return;
+        }
+        boolean isLastCheck = limit.isReached();
+        Txn request = Txn.of(Get.key(keys.key()), olderKeys.createdBetween(0, revision - 1));
+        then(keys.commitWithRetries(request, this::mayRetry), response -> {
+            Optional<KeyValue> predecessor = queue.lastContender(response.get(1));
+            if (!isOwnKey(response.get(0))) {
                 fail(new SessionLostException(
-                        "somebody deleted the key while it was waiting in the queue: " + keys.key()));
+                        "another client deleted the key while it was waiting in the queue: " + keys.key()));
+            } else if (predecessor.isEmpty() && response.get(1).hasMore()) {
+                checkPosition(queue.getAllInReverse());
+            } else if (predecessor.isEmpty() || (isLastCheck && queue.isAdvisory())) {
+                succeed();
+            } else if (isLastCheck) {
+                new HeadPosition(keys, revision).leave().thenRun(() -> result.complete(Optional.empty()));
+            } else {
+                awaitPredecessor(predecessor.get(), response.revision());
             }
         });
     }
@@ -112,48 +170,36 @@ final class Contender {
         return response.first().filter(key -> key.createRevision() == revision).isPresent();
     }
 
-    private void awaitOlder(GetResult older) {
-        if (older.count() == 0) {
-            result.complete(new HeadPosition(keys, revision));
-        } else if (isWaiting() && keys.client().hasOwnCalls()) {
-            awaitTurn();
-        } else if (older.first().isPresent()) {
-            awaitPredecessor(older.first(), revision);
-        } else if (isWaiting()) {
-            checkPosition();
-        }
-    }
-
     /** A Pharos server waits for the contender. If that fails, the contender finds out why, and waits by itself. */
     private void awaitTurn() {
-        CompletableFuture<?> turn = keys.client().awaitTurn(queue.name(), keys.key(), revision);
-        result.whenComplete((position, failure) -> turn.cancel(false));
+        CompletableFuture<?> turn = queue.awaitTurn(keys.key(), revision);
+        cancelAtTheEnd(turn);
         handOver(turn).whenComplete((response, failure) -> {
             if (failure == null) {
-                result.complete(new HeadPosition(keys, revision));
-            } else if (isWaiting()) {
+                succeed();
+            } else {
                 checkPosition();
             }
         });
     }
 
-    private void awaitPredecessor(Optional<KeyValue> predecessor, long readRevision) {
-        if (predecessor.isEmpty()) {
-            result.complete(new HeadPosition(keys, revision));
-        } else if (isWaiting()) {
-            WatchOptions key = WatchOptions.key(predecessor.get().key()).fromRevision(readRevision + 1);
-            CompletableFuture<Void> deletion = FirstMatchingEvent.await(keys.client(), key, WatchEvent::isDelete);
-            result.whenComplete((position, failure) -> deletion.cancel(false));
-            deletion.whenComplete((nothing, failure) -> {
-                if (failure == null) {
-                    checkPosition();
-                } else if (isWaiting()) {
-                    backoff.after(failure)
-                            .thenRunAsync(
-                                    this::checkPosition,
-                                    keys.client().dispatcher().serialExecutor());
-                }
-            });
-        }
+    private void awaitPredecessor(KeyValue predecessor, long readRevision) {
+        WatchOptions key = WatchOptions.key(predecessor.key()).fromRevision(readRevision + 1);
+        CompletableFuture<Void> deletion = FirstMatchingEvent.await(keys.client(), key, WatchEvent::isDelete);
+        cancelAtTheEnd(deletion);
+        deletion.whenComplete((nothing, failure) -> {
+            if (failure == null || deletion.isCancelled()) {
+                checkPosition();
+            } else {
+                CompletableFuture<Void> delay = backoff.after(failure);
+                cancelAtTheEnd(delay);
+                handOver(delay).whenComplete((elapsed, cancelled) -> checkPosition());
+            }
+        });
+    }
+
+    private void cancelAtTheEnd(CompletableFuture<?> wait) {
+        result.whenComplete((position, failure) -> wait.cancel(false));
+        limit.whenReached(() -> wait.cancel(false));
     }
 }

@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Operation;
+import dev.pharos.client.kv.OperationResult;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
@@ -13,6 +14,7 @@ import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.recipes.session.SessionLostException;
@@ -20,8 +22,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The keys of one contender, from before they are written until they are certainly deleted, and the lease that they are
@@ -30,14 +32,12 @@ import java.util.function.BooleanSupplier;
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ContenderKeys implements SessionListener {
-    /** Longer than a write can be in flight between members before they drop it. */
-    private static final long LATE_WRITE_SECONDS = 30;
-
     private static final Duration MAX_OUTAGE = Duration.ofHours(1);
 
     private final Session session;
     private final KeepAliveLease lease;
     private final List<String> keys;
+    private final WriteFence fence;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
@@ -47,19 +47,17 @@ final class ContenderKeys implements SessionListener {
     /** Set before other threads see this object. */
     private volatile Subscription subscription = () -> {};
 
-    /** Whether an unanswered write of the keys may still be in flight. */
-    private volatile boolean ambiguous;
-
     private boolean releasing;
 
-    private ContenderKeys(Session session, KeepAliveLease lease, List<String> keys) {
+    private ContenderKeys(Session session, KeepAliveLease lease, List<String> keys, WriteFence fence) {
         this.session = session;
         this.lease = lease;
         this.keys = keys;
+        this.fence = fence;
     }
 
-    static ContenderKeys create(Session session, KeepAliveLease lease, List<String> keys) {
-        ContenderKeys contenderKeys = new ContenderKeys(session, lease, keys);
+    static ContenderKeys create(Session session, KeepAliveLease lease, List<String> keys, WriteFence fence) {
+        ContenderKeys contenderKeys = new ContenderKeys(session, lease, keys, fence);
         contenderKeys.subscription = session.addListener(contenderKeys, lease);
         if (contenderKeys.remaining().isZero()) {
             contenderKeys.lost.complete(null);
@@ -137,25 +135,24 @@ final class ContenderKeys implements SessionListener {
      * @param mayRetry whether to retry after a transient failure
      */
     CompletableFuture<TxnResult> commitWithRetries(Txn txn, BooleanSupplier mayRetry) {
-        return client().dispatcher().dispatch(sendWithRetries(txn, mayRetry));
+        return client().dispatcher()
+                .dispatch(retry(mayRetry, () -> client().kv().async().send(txn)));
     }
 
-    /** Like {@link #commitWithRetries}, but completes on the network thread. */
-    CompletableFuture<TxnResult> sendWithRetries(Txn txn, BooleanSupplier mayRetry) {
-        return RetryingCall.start(client(), mayRetry, () -> send(txn)).thenApply(RetryResult::value);
+    /** Like {@link #commitWithRetries}, for the transaction that creates the keys. Completes on the network thread. */
+    CompletableFuture<TxnResult> write(Txn txn, BooleanSupplier mayRetry) {
+        return retry(mayRetry, () -> fence.send(lease.id(), txn));
     }
 
-    /** Sends once, and completes on the network thread. A failure after the lease's end is reported as its loss. */
-    CompletableFuture<TxnResult> send(Txn txn) {
-        return explainFailure(client().kv().async().send(txn));
+    private <T> CompletableFuture<T> retry(BooleanSupplier mayRetry, Supplier<CompletableFuture<T>> request) {
+        return RetryingCall.start(client(), mayRetry, () -> explainFailure(request.get()))
+                .thenApply(RetryResult::value);
     }
 
+    /** A failure after the lease's end is reported as its loss. */
     private <T> CompletableFuture<T> explainFailure(CompletableFuture<T> request) {
-        return request.exceptionallyCompose(failure -> {
-            ambiguous = true;
-            return CompletableFuture.failedFuture(
-                    remaining().isZero() ? lossException() : SessionLostException.causeOf(failure));
-        });
+        return request.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                remaining().isZero() ? lossException() : SessionLostException.causeOf(failure)));
     }
 
     /** Stops listening to the session; nothing was written. */
@@ -171,7 +168,7 @@ final class ContenderKeys implements SessionListener {
         if (!releasing) {
             releasing = true;
             subscription.close();
-            delete().whenComplete((result, failure) -> {
+            retry(() -> true, this::delete).whenComplete((result, failure) -> {
                 if (failure == null) {
                     released.complete(null);
                 } else if (remaining().isZero()) {
@@ -180,42 +177,24 @@ final class ContenderKeys implements SessionListener {
                 } else {
                     released.completeExceptionally(failure);
                 }
-                if (ambiguous) {
-                    CompletableFuture.delayedExecutor(
-                                    LATE_WRITE_SECONDS,
-                                    TimeUnit.SECONDS,
-                                    client().dispatcher().serialExecutor())
-                            .execute(this::deleteLateWrite);
-                }
             });
         }
         return released.copy();
     }
 
-    private CompletableFuture<?> delete() {
-        return RetryingCall.start(client(), () -> true, () -> explainFailure(sendDeletion()));
-    }
-
-    private CompletableFuture<?> sendDeletion() {
+    /** An unanswered write is settled first. Otherwise it could bring the keys back and block all other contenders. */
+    private CompletableFuture<OperationResult> delete() {
         AsyncKv kv = client().kv().async();
-        return keys.size() == 1
-                ? kv.send(Delete.key(key()))
-                : kv.send(Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new)));
+        return fence.settle()
+                .thenCompose(settled -> keys.size() == 1
+                        ? kv.send(Delete.key(key())).thenApply(deleted -> deleted)
+                        : kv.send(Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new)))
+                                .thenApply(deleted -> deleted));
     }
 
     /** After an outage, the cluster keeps a lease for up to minutes, and its keys would block all other contenders. */
     private void deleteAfterLoss() {
         long deadline = System.nanoTime() + MAX_OUTAGE.toNanos();
-        RetryingCall.start(client(), () -> System.nanoTime() - deadline < 0, this::sendDeletion);
-    }
-
-    /**
-     * A write that is applied after the deletion would keep the keys as long as the lease, and block all other
-     * contenders.
-     */
-    private void deleteLateWrite() {
-        if (!remaining().isZero()) {
-            delete();
-        }
+        RetryingCall.start(client(), () -> System.nanoTime() - deadline < 0, this::delete);
     }
 }

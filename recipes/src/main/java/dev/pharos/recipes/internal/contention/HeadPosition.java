@@ -11,12 +11,16 @@ import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The first position in a {@link ContenderQueue}, until it is released or lost. A program that continues after the loss
  * isn't stopped, so guard its writes with {@link #guard}. Thread-safe.
  */
 public final class HeadPosition {
+    private static final int LEAVE_SECONDS = 5;
+
     private final ContenderKeys keys;
     private final long revision;
 
@@ -79,7 +83,12 @@ public final class HeadPosition {
 
     /** Commits an idempotent transaction, and retries it as long as the lease lives. */
     public CompletableFuture<TxnResult> commitWithRetries(Txn txn) {
-        return keys.commitWithRetries(txn, () -> true);
+        return commitWithRetries(txn, () -> true);
+    }
+
+    /** Like {@link #commitWithRetries(Txn)}, but retries only while the condition holds. */
+    public CompletableFuture<TxnResult> commitWithRetries(Txn txn, BooleanSupplier mayRetry) {
+        return keys.commitWithRetries(txn, mayRetry);
     }
 
     /**
@@ -88,6 +97,18 @@ public final class HeadPosition {
      */
     public CompletableFuture<Void> release() {
         return keys.client().dispatcher().dispatch(keys.release());
+    }
+
+    /**
+     * Releases the position of a caller that gives up, so that its next attempt doesn't find its own keys in the way.
+     * Never fails; if the cluster doesn't answer within seconds, the release continues in the background.
+     */
+    public CompletableFuture<Void> leave() {
+        return keys.client()
+                .dispatcher()
+                .dispatch(keys.release()
+                        .exceptionally(rejected -> null)
+                        .completeOnTimeout(null, LEAVE_SECONDS, TimeUnit.SECONDS));
     }
 
     /** Like {@link #release}, but completes on the network thread, where nothing may block. */

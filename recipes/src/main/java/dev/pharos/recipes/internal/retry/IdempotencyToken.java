@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * @param sinceRevision a revision of the store before the transaction
  */
 record IdempotencyToken(Bytes key, Bytes value, long sinceRevision) {
-    private static final String KEY_PREFIX = "pharos/receipt/";
+    static final String KEY_PREFIX = "pharos/receipt/";
 
     /** The first digit selects one of sixteen keys, so that a search doesn't read the tokens of all writers. */
     static IdempotencyToken create(long revision) {

@@ -1,7 +1,6 @@
 package dev.pharos.recipes.internal.retry;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
@@ -27,6 +26,7 @@ final class NonIdempotentCommit {
     private final Executor executor;
     private final Txn txn;
     private final Optional<IdempotencyToken> token;
+    private final WriteFence fence;
     private final CompletableFuture<TxnResult> response = new CompletableFuture<>();
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
     private final BooleanSupplier mayRetry = Timeouts.notExpired(RetryingCommitter.TIMEOUT);
@@ -39,6 +39,8 @@ final class NonIdempotentCommit {
         this.executor = client.dispatcher().serialExecutor();
         this.txn = txn;
         this.token = token;
+        this.fence = WriteFence.withoutSession(
+                client, token.map(IdempotencyToken::sinceRevision).orElse(0L));
     }
 
     CompletableFuture<TxnResult> start() {
@@ -50,15 +52,14 @@ final class NonIdempotentCommit {
         if (response.isDone()) {
             return;
         }
-        CompletableFuture<TxnResult> sent = client.kv().async().commit(txn);
-        Futures.propagateCancellation(sent, response);
-        sent.whenComplete((result, failure) -> {
-            if (failure != null) {
-                handleFailure(CompletionCause.of(failure));
-            } else if (result.succeeded() || !ambiguous) {
+        CompletableFuture<TxnResult> sent = token.isPresent()
+                ? fence.send(WriteFence.NO_LEASE, txn)
+                : client.kv().async().send(txn);
+        client.dispatcher().dispatch(sent).whenComplete((result, failure) -> {
+            if (failure == null) {
                 response.complete(result);
             } else {
-                findToken(Optional.of(result));
+                handleFailure(CompletionCause.of(failure));
             }
         });
     }
@@ -67,31 +68,32 @@ final class NonIdempotentCommit {
         ambiguous |= cause instanceof CallOutcomeUnknownException;
         boolean isUnresolvable = ambiguous && token.isEmpty();
         if (!isUnresolvable
+                && !response.isDone()
                 && cause instanceof CallFailedException call
                 && call.isTransient()
                 && mayRetry.getAsBoolean()) {
-            Runnable next = ambiguous ? () -> findToken(Optional.empty()) : this::send;
+            Runnable next = ambiguous ? this::findToken : this::send;
             backoff.after(call).thenRunAsync(next, executor);
         } else {
+            fence.settleEventually();
             response.completeExceptionally(ambiguous ? RetryingCall.toUnknownOutcome(cause) : cause);
         }
     }
 
-    /**
-     * Checks whether the transaction was applied. This comes before each new attempt: if it was applied and somebody
-     * has undone it since, its conditions could hold again.
-     *
-     * @param refusal the response if the conditions failed; after it the transaction can't be applied any more
-     */
-    private void findToken(Optional<TxnResult> refusal) {
-        token.orElseThrow().findRevision(client).whenComplete((found, failure) -> {
-            if (failure != null) {
-                handleFailure(CompletionCause.of(failure));
-            } else if (found.isPresent()) {
-                response.complete(new TxnResult(found.get(), true, List.of()));
-            } else {
-                refusal.ifPresentOrElse(response::complete, this::send);
-            }
-        });
+    /** Once the fence is settled, the token shows for certain whether the transaction was applied. */
+    private void findToken() {
+        client.dispatcher()
+                .dispatch(fence.settle())
+                .thenCompose(settled -> token.orElseThrow().findRevision(client))
+                .whenComplete((found, failure) -> {
+                    if (failure != null) {
+                        handleFailure(CompletionCause.of(failure));
+                    } else if (found.isPresent()) {
+                        response.complete(new TxnResult(found.get(), true, List.of()));
+                    } else {
+                        ambiguous = false;
+                        send();
+                    }
+                });
     }
 }

@@ -36,9 +36,7 @@ public final class RetryingCommitter {
      * Commits a transaction exactly once or not at all. If its response was lost and it was applied, the result has no
      * results of the single operations.
      *
-     * @param txn must refuse to be applied twice: it writes something that makes one of its conditions false. (The
-     *     condition that a key is absent does so only while the key exists. If the key is deleted within the seconds
-     *     that a request can take between members, an unanswered request may create it again.)
+     * @param txn its else branch must only read
      * @param since a revision that the store had before; a later one leaves less history to search
      */
     public CompletableFuture<TxnResult> commitExactlyOnce(Txn txn, long since) {

@@ -14,19 +14,17 @@ import java.util.function.Supplier;
 public final class Timeouts {
     private static final Duration MAX = Duration.ofNanos(Long.MAX_VALUE);
 
-    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
-
     private Timeouts() {}
 
     /**
      * Finds out why a caller got no response within its timeout: reads a key, and throws the failure of that read.
      *
      * @param context the message starts with this
-     * @throws CallFailedException if no server answers within a second, or they refuse
+     * @throws CallFailedException if no server answers, or they refuse
      */
     public static void requireReachable(Client client, Bytes key, String context) {
         try {
-            client.kv().withTimeout(CHECK_TIMEOUT).get(key);
+            client.kv().get(key);
         } catch (CallFailedException unanswered) {
             throw unanswered.withContext(context);
         }

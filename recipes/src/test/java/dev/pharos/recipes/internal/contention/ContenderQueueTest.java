@@ -76,11 +76,11 @@ final class ContenderQueueTest extends SharedServerTestBase {
 
     @Test
     void try_enter_succeeds_only_in_an_empty_queue() {
-        HeadPosition first = queue.tryEnter("").join().orElseThrow();
-        assertThat(queue.tryEnter("").join()).isEmpty();
+        HeadPosition first = queue.enter("", WaitLimit.zero()).join().orElseThrow();
+        assertThat(queue.enter("", WaitLimit.zero()).join()).isEmpty();
         assertThat(keys.names()).containsExactly(first.key());
         first.release().join();
-        assertThat(queue.tryEnter("").join()).isPresent();
+        assertThat(queue.enter("", WaitLimit.zero()).join()).isPresent();
     }
 
     @Test

@@ -60,7 +60,7 @@ record LockQueueKeys(ByteString name) {
     }
 
     TurnWaits.Contender contender(QueuedKey key) {
-        return new TurnWaits.Contender(range(), Bytes.fromByteString(key.key()), key.createRevision());
+        return new TurnWaits.Contender(range(), any -> true, Bytes.fromByteString(key.key()), key.createRevision());
     }
 
     /**

@@ -1,12 +1,15 @@
 package dev.pharos.server.api.locks;
 
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
-import dev.pharos.server.api.locks.LockQueueKeys.QueuedKey;
+import dev.pharos.kvstore.operations.TurnWaits.Contender;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnResponse;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -15,6 +18,8 @@ import java.util.function.Supplier;
 
 /** The service {@code pharospb.Turns}. It spares the next holder of a lock a watch and a read of its own. */
 public final class TurnService extends TurnsGrpc.TurnsImplBase {
+    private static final int MAX_PARTS = 2;
+
     private final Supplier<LocalKvClient> clientFactory;
 
     /** @param clientFactory called on the thread of each call, so that the client acts for that caller */
@@ -31,10 +36,21 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                     .asRuntimeException());
             return;
         }
-        QueuedKey own = new QueuedKey(request.getKey(), request.getCreateRevision());
-        CompletableFuture<ResponseHeader> turn = clientFactory
-                .get()
-                .awaitTurn(new LockQueueKeys(request.getName()).contender(own), Freshness.SERIALIZABLE);
+        if (request.getPartsCount() > MAX_PARTS) {
+            call.onError(Status.INVALID_ARGUMENT
+                    .withDescription("a queue has at most " + MAX_PARTS + " parts")
+                    .asRuntimeException());
+            return;
+        }
+        QueueMembership queue = new QueueMembership(
+                Bytes.fromByteString(request.getName()),
+                request.getPartsList().stream().map(Bytes::fromByteString).toList());
+        Contender own = new Contender(
+                KeyRange.prefix(queue.prefix()),
+                queue::contains,
+                Bytes.fromByteString(request.getKey()),
+                request.getCreateRevision());
+        CompletableFuture<ResponseHeader> turn = clientFactory.get().awaitTurn(own, Freshness.SERIALIZABLE);
         Runnable cancel = () -> turn.completeExceptionally(EtcdError.CONTEXT_CANCELED.toException());
         StageResponder.respondCancellable(
                 new CancellableResult<>(turn, cancel)

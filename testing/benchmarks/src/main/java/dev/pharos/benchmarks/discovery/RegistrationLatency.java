@@ -94,8 +94,8 @@ final class RegistrationLatency {
         return RegistrationRequest.of(SERVICE)
                 .withId("i" + number)
                 .withHost("10.0.0.1")
-                .port("http", 1 + number % 60_000)
-                .ttl(Duration.ofSeconds(30));
+                .withPort("http", 1 + number % 60_000)
+                .withTtl(Duration.ofSeconds(30));
     }
 
     /** The times that each follower needed to see the new instances, and to see them leave. */

@@ -223,8 +223,8 @@ public final class FleetMain {
                 .mapToObj(i -> discovery.register(RegistrationRequest.of(Fleet.COMMON)
                         .withId("instance-" + names++)
                         .withHost("10.20.30.40")
-                        .port(RegistrationRequest.MAIN_PORT, 8080)
-                        .drainTimeout(Duration.ofSeconds(30))))
+                        .withPort(RegistrationRequest.MAIN_PORT, 8080)
+                        .withDrainTimeout(Duration.ofSeconds(30))))
                 .toList();
         for (Registration registration : added) {
             registration.awaitRegistered(TIMEOUT);

@@ -83,8 +83,8 @@ final class ScalingLoad {
         Registration registration = discovery.register(RegistrationRequest.of(SERVICE)
                 .withId("i" + started)
                 .withHost("127.0.0.1")
-                .port("http", server.port())
-                .drainTimeout(Duration.ofMillis(500)));
+                .withPort("http", server.port())
+                .withDrainTimeout(Duration.ofMillis(500)));
         running.add(new Instance(server, registration));
     }
 

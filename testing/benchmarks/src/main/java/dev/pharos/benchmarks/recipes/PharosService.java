@@ -68,7 +68,7 @@ record PharosService(ProcessCluster cluster) implements Service {
 
         @Override
         public Step increment(String counter) {
-            return DistributedAtomicLong.of(client, counter)::incrementAndGet;
+            return DistributedAtomicLong.of(client, counter)::increment;
         }
 
         @Override
@@ -95,7 +95,7 @@ record PharosService(ProcessCluster cluster) implements Service {
             return discovery.register(RegistrationRequest.of(service)
                     .withId(id)
                     .withHost("10.0.0.1")
-                    .port("http", 80))::close;
+                    .withPort("http", 80))::close;
         }
 
         @Override

@@ -216,7 +216,7 @@ class ChangesTest {
     @Test
     void configuration_is_checked_published_seen_to_arrive_and_rolled_back(@TempDir Path cache) throws IOException {
         shop.client.kv().put("settings/orders.yml", "days: 1");
-        ConfigOptions options = ConfigOptions.defaults().withFolder("settings").withCacheFolder(cache);
+        ConfigOptions options = ConfigOptions.defaults().withPrefix("settings").withCacheDirectory(cache);
         try (SharedConfig<Integer> days =
                 SharedConfig.open(shop.client, "orders", options, values -> values.getInt("days", 0))) {
             openForChanges("config?prefix=settings/&key=settings/orders.yml");

@@ -86,10 +86,10 @@ final class Shop implements AutoCloseable {
     Registration register(String service, String host, InstanceAttributes attributes) throws InterruptedException {
         Registration registration = discovery.register(RegistrationRequest.of(service)
                 .withHost(host)
-                .port("http", 8080)
+                .withPort("http", 8080)
                 .withAttributes(attributes)
-                .ttl(TTL)
-                .drainTimeout(Duration.ofMillis(1)));
+                .withTtl(TTL)
+                .withDrainTimeout(Duration.ofMillis(1)));
         registration.awaitRegistered(TTL);
         return registration;
     }

@@ -1,55 +1,18 @@
 package dev.pharos.recipes.internal.contention;
 
-import dev.pharos.client.internal.Futures;
-import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.recipes.session.SessionLostException;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * Waits for and maps futures whose results must be released, such as locks, if no caller takes them any more. Without
+ * Maps futures whose results must be released, such as locks, if no caller takes them any more. Without
  * this, a result would be lost if the future completes at the moment when it is cancelled.
  */
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
-public final class TimedFutures {
-    private TimedFutures() {}
-
-    /**
-     * Waits for a result. After the timeout, and if the thread is interrupted, the future is cancelled.
-     *
-     * @param start starts the operation
-     * @param release releases a result that comes after an interruption
-     * @return empty after the timeout
-     * @throws IllegalArgumentException if the timeout is negative; then nothing is started
-     */
-    public static <T> Optional<T> await(
-            Duration timeout, Supplier<CompletableFuture<T>> start, Consumer<? super T> release)
-            throws InterruptedException {
-        long nanos = Timeouts.toNanos(timeout);
-        CompletableFuture<T> future = start.get();
-        try {
-            return Optional.of(future.get(nanos, TimeUnit.NANOSECONDS));
-        } catch (TimeoutException late) {
-            return future.cancel(false) ? Optional.empty() : Optional.of(Futures.awaitInterruptibly(future));
-        } catch (InterruptedException interruption) {
-            future.cancel(false);
-            future.thenAccept(release);
-            throw interruption;
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof SessionLostException lost) {
-                throw lost.rethrown();
-            }
-            return Optional.of(Futures.awaitInterruptibly(future));
-        }
-    }
+public final class ReleasingFutures {
+    private ReleasingFutures() {}
 
     /**
      * Maps the result of a future. Cancelling the new future cancels the given one.

@@ -1,0 +1,102 @@
+package dev.pharos.recipes.internal.contention;
+
+import dev.pharos.client.internal.Futures;
+import dev.pharos.recipes.internal.retry.Timeouts;
+import dev.pharos.recipes.session.SessionLostException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Tells an operation when to stop waiting for other contenders. It never interrupts a request to the cluster, which has
+ * the client's call timeout. When the limit is reached, the operation asks the cluster once more, so its result is the
+ * cluster's answer or an exception, however short the timeout was. Thread-safe.
+ */
+// The futures of the last callbacks in a chain are ignored.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class WaitLimit {
+    private final CompletableFuture<Void> reached = new CompletableFuture<>();
+    private final boolean isBlocking;
+
+    private WaitLimit(boolean isBlocking, boolean isReached) {
+        this.isBlocking = isBlocking;
+        if (isReached) {
+            reached.complete(null);
+        }
+    }
+
+    /** For an asynchronous operation that waits until it is cancelled. */
+    public static WaitLimit none() {
+        return new WaitLimit(false, false);
+    }
+
+    /** For an asynchronous operation that doesn't wait for others. */
+    public static WaitLimit zero() {
+        return new WaitLimit(false, true);
+    }
+
+    /**
+     * Starts an operation with a timeout, and waits for its result. An interruption cancels the operation.
+     *
+     * @param release releases a result that comes after an interruption
+     * @throws IllegalArgumentException if the timeout is negative; then nothing is started
+     */
+    public static <T> T await(
+            Duration timeout, Function<WaitLimit, CompletableFuture<T>> start, Consumer<? super T> release)
+            throws InterruptedException {
+        long nanos = Timeouts.toNanos(timeout);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        WaitLimit limit = new WaitLimit(true, nanos == 0);
+        CompletableFuture<T> result = start.apply(limit);
+        try {
+            limit.reachAfter(nanos, result);
+            return Futures.awaitInterruptibly(result);
+        } catch (InterruptedException interruption) {
+            result.cancel(false);
+            result.thenAccept(release);
+            throw interruption;
+        } catch (SessionLostException lost) {
+            throw lost.rethrown();
+        }
+    }
+
+    private void reachAfter(long nanos, CompletableFuture<?> result) throws InterruptedException {
+        try {
+            result.get(nanos, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | ExecutionException timedOutOrFailed) {
+            reached.complete(null);
+        }
+    }
+
+    /** Starts an operation that waits for others either indefinitely or not at all, and ignores interruptions. */
+    public static <T> T awaitUninterruptibly(boolean mayWait, Function<WaitLimit, CompletableFuture<T>> start) {
+        try {
+            return Futures.awaitUninterruptibly(start.apply(new WaitLimit(true, !mayWait)));
+        } catch (SessionLostException lost) {
+            throw lost.rethrown();
+        }
+    }
+
+    public boolean isReached() {
+        return reached.isDone();
+    }
+
+    /** Runs the action when the limit is reached, or now if it has been reached. */
+    public void whenReached(Runnable action) {
+        reached.thenRun(action);
+    }
+
+    /**
+     * Whether a thread waits for the result. No code of the application follows the operation then, so it may complete
+     * on the network thread, which saves a hand-over.
+     */
+    boolean isBlocking() {
+        return isBlocking;
+    }
+}

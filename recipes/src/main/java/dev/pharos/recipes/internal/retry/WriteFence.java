@@ -1,0 +1,289 @@
+package dev.pharos.recipes.internal.retry;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Compare.Operator;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.CallFailedException.Outcome;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+
+/**
+ * Makes sure that a write without a response cannot take effect later. A network may deliver a request at any time,
+ * for example after its sender has retried it, used the result and cleaned up.
+ *
+ * <p><b>Guarantee.</b> If a write through a fence fails, it either was applied before the next write through that
+ * fence or the next {@link #settle} succeeded, or it is never applied.
+ *
+ * <p><b>Method.</b> Each write has one more condition: the <i>fence key</i> was not modified after a revision that the
+ * client has already seen. Normally that key doesn't exist, so the condition costs no write. After an unknown outcome,
+ * the client modifies the fence key, which makes the condition of all earlier requests false. All writes of a lease
+ * share the key, so a write of another caller may be rejected too; it is then sent again with a newer revision. The
+ * key is bound to the lease, and a request that arrives after the end of the lease fails for that reason.
+ *
+ * <p><b>Permissions.</b> The fence key is stored under the first of the given prefixes that the user may write. If
+ * there is none, or if the cluster rejects the key because it is full, the lease itself is the fence: after an unknown
+ * outcome the client stops renewing it, so that whatever a late write creates expires.
+ *
+ * <p>Thread-safe. Futures complete on the network thread. Cancelling one doesn't stop its request.
+ */
+public final class WriteFence {
+    /** The usual prefix of fence keys, away from the keys that applications read. */
+    public static final String SHARED_PREFIX = "pharos/fence/";
+
+    /** Stands for the lease of a fence key that is permanent. */
+    public static final long NO_LEASE = 0;
+
+    private static final System.Logger LOG = System.getLogger(WriteFence.class.getName());
+
+    /** Each rejection means that another response was lost meanwhile, or that another client writes the key. */
+    private static final int MAX_REJECTIONS = 32;
+
+    /** What the fences of one session share. It only saves requests: the guarantee doesn't depend on its content. */
+    public static final class Context {
+        private static final int MAX_PREFIXES = 1024;
+
+        private final Client client;
+        private final LongConsumer abandonLease;
+        private final AtomicLong revision;
+        private final Map<String, Boolean> isWritable = new ConcurrentHashMap<>();
+
+        /**
+         * Creates the context.
+         *
+         * @param revision a revision that the store has reached, or 0
+         * @param abandonLease stops the renewal of a lease permanently
+         */
+        public Context(Client client, long revision, LongConsumer abandonLease) {
+            this.client = client;
+            this.revision = new AtomicLong(revision);
+            this.abandonLease = abandonLease;
+        }
+
+        /** Forgets which prefixes are writable, so that new permissions are noticed. */
+        public void forgetPermissions() {
+            isWritable.clear();
+        }
+
+        private void setWritable(String prefix, boolean value) {
+            if (isWritable.size() >= MAX_PREFIXES) {
+                forgetPermissions();
+            }
+            isWritable.put(prefix, value);
+        }
+    }
+
+    /** A request that can be applied as long as its fence key was not modified after its revision. */
+    private record Ticket(Optional<String> key, long lease, long revision) {
+        Compare isValid() {
+            return Compare.modRevision(key.orElseThrow(), Operator.LESS, revision + 1);
+        }
+    }
+
+    private final Context context;
+    private final List<String> prefixes;
+    private final Set<Ticket> unanswered = ConcurrentHashMap.newKeySet();
+
+    /** @param prefixes where the fence key may be stored, in the order of preference */
+    public WriteFence(Context context, List<String> prefixes) {
+        this.context = context;
+        this.prefixes = prefixes;
+    }
+
+    /** Returns a fence for writes without a session. Its key is permanent, and is stored with the receipts. */
+    public static WriteFence withoutSession(Client client, long knownRevision) {
+        Context context = new Context(client, knownRevision, lease -> {});
+        context.setWritable(IdempotencyToken.KEY_PREFIX, true);
+        return new WriteFence(context, List.of(IdempotencyToken.KEY_PREFIX));
+    }
+
+    /**
+     * Settles earlier writes, and sends a transaction. It is not retried after a failure.
+     *
+     * @param lease the lease of the keys that the transaction writes, or {@link #NO_LEASE}
+     * @param txn its else branch must only read, because a late request executes that branch
+     */
+    public CompletableFuture<TxnResult> send(long lease, Txn txn) {
+        return settle().thenCompose(settled -> send(lease, txn, 0, 0));
+    }
+
+    /**
+     * Settles earlier writes, and starts a call whose server checks the fence. The first prefix must be writable.
+     *
+     * @param call is given the revision after which the fence key must not have been modified
+     */
+    public <A> CompletableFuture<A> call(long lease, LongFunction<CompletableFuture<A>> call) {
+        return settle().thenCompose(settled -> {
+            Ticket ticket = newTicket(prefixes.get(0), lease);
+            return track(ticket, call.apply(ticket.revision()));
+        });
+    }
+
+    private Ticket newTicket(String prefix, long lease) {
+        String key = prefix + (lease == NO_LEASE ? "fence" : "lease-" + Long.toHexString(lease));
+        return new Ticket(Optional.of(key), lease, context.revision.get());
+    }
+
+    /** @param choice the index of the first prefix that the user may be allowed to write */
+    private CompletableFuture<TxnResult> send(long lease, Txn txn, int choice, int rejections) {
+        if (choice == prefixes.size()) {
+            return commit(new Ticket(Optional.empty(), lease, 0), txn).thenApply(result -> {
+                rememberChoice(choice);
+                return result;
+            });
+        }
+        Boolean isWritable = context.isWritable.get(prefixes.get(choice));
+        if (Boolean.FALSE.equals(isWritable)) {
+            return send(lease, txn, choice + 1, rejections);
+        }
+        Ticket ticket = newTicket(prefixes.get(choice), lease);
+        boolean isFirstUse = isWritable == null;
+        return commit(ticket, fenced(txn, ticket, isFirstUse))
+                .handle((result, failure) -> {
+                    if (failure != null) {
+                        return lease != NO_LEASE && is(failure, EtcdError.PERMISSION_DENIED)
+                                ? send(lease, txn, choice + 1, rejections)
+                                : CompletableFuture.<TxnResult>failedFuture(failure);
+                    } else if (isFirstUse) {
+                        rememberChoice(choice);
+                    }
+                    return unfenced(result, ticket, isFirstUse)
+                            .map(CompletableFuture::completedFuture)
+                            .orElseGet(() -> rejections < MAX_REJECTIONS
+                                    ? send(lease, txn, choice, rejections + 1)
+                                    : CompletableFuture.failedFuture(keptChanging(ticket)));
+                })
+                .thenCompose(next -> next);
+    }
+
+    /**
+     * Adds the condition, and a read that shows whether it has failed. At the first use of a prefix, a write that is
+     * never executed lets the server check the permission now, and not when the key is needed.
+     */
+    private static Txn fenced(Txn txn, Ticket ticket, boolean isFirstUse) {
+        String key = ticket.key().orElseThrow();
+        Txn fenced = txn.and(ticket.isValid());
+        if (isFirstUse) {
+            fenced = fenced.otherwise(
+                    Txn.when(Compare.exists(key), Compare.absent(key)).then(Put.of(key, "")));
+        }
+        return fenced.otherwise(Get.key(key));
+    }
+
+    /** Removes what {@link #fenced} has added. Returns empty if the fence has rejected the transaction. */
+    private static Optional<TxnResult> unfenced(TxnResult result, Ticket ticket, boolean isFirstUse) {
+        if (result.succeeded()) {
+            return Optional.of(result);
+        }
+        int size = result.results().size();
+        if (result.get(size - 1)
+                .first()
+                .filter(key -> key.modRevision() > ticket.revision())
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new TxnResult(result.revision(), false, result.results().subList(0, size - (isFirstUse ? 2 : 1))));
+    }
+
+    /** Called after a success, because a denial alone doesn't say whether the fence key was its reason. */
+    private void rememberChoice(int choice) {
+        for (int index = 0; index <= choice && index < prefixes.size(); index++) {
+            context.setWritable(prefixes.get(index), index == choice);
+        }
+    }
+
+    private static CallFailedException keptChanging(Ticket ticket) {
+        return CallFailedException.of(
+                Status.ABORTED.withDescription(
+                        "the fence key " + ticket.key().orElseThrow() + " was modified before each attempt to write"),
+                Outcome.NOT_APPLIED);
+    }
+
+    private CompletableFuture<TxnResult> commit(Ticket ticket, Txn txn) {
+        return track(ticket, context.client.kv().async().send(txn)).thenApply(this::noteRevision);
+    }
+
+    private TxnResult noteRevision(TxnResult result) {
+        context.revision.set(result.revision());
+        return result;
+    }
+
+    private <A> CompletableFuture<A> track(Ticket ticket, CompletableFuture<A> response) {
+        return response.exceptionallyCompose(failure -> {
+            if (!(CompletionCause.of(failure) instanceof CallFailedException call
+                    && call.outcome() == Outcome.NOT_APPLIED)) {
+                unanswered.add(ticket);
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /**
+     * Completes when no write that has failed so far can be applied any more. Normally that needs no request. After a
+     * failure, call it again.
+     */
+    public CompletableFuture<Void> settle() {
+        CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+        for (Ticket ticket : unanswered) {
+            settled = settled.thenCompose(earlier -> invalidate(ticket)).thenRun(() -> unanswered.remove(ticket));
+        }
+        return settled;
+    }
+
+    /** For a caller that gives up: retries {@link #settle} in the background, until the client is closed. */
+    public void settleEventually() {
+        CompletableFuture<?> unused = RetryingCall.start(context.client, () -> true, this::settle);
+    }
+
+    private CompletableFuture<?> invalidate(Ticket ticket) {
+        if (ticket.key().isEmpty()) {
+            return abandon(ticket, "this user may write none of the prefixes " + prefixes + "; grant one of them");
+        }
+        Put put = Put.of(ticket.key().get(), "");
+        Txn advance = Txn.when(ticket.isValid()).then(ticket.lease() == NO_LEASE ? put : put.withLease(ticket.lease()));
+        return context.client
+                .kv()
+                .async()
+                .send(advance)
+                .<Void>thenAccept(this::noteRevision)
+                .exceptionallyCompose(failure -> {
+                    if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    return ticket.lease() != NO_LEASE
+                                    && CompletionCause.of(failure) instanceof CallFailedException call
+                                    && call.isRefusal()
+                            ? abandon(ticket, call.getMessage())
+                            : CompletableFuture.failedFuture(failure);
+                });
+    }
+
+    private CompletableFuture<Void> abandon(Ticket ticket, String reason) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "Giving up lease {0}, because a write got no response and its fence key cannot be written: {1}",
+                Long.toHexString(ticket.lease()),
+                reason);
+        context.abandonLease.accept(ticket.lease());
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private static boolean is(Throwable failure, EtcdError error) {
+        return CompletionCause.of(failure) instanceof CallFailedException call && call.is(error);
+    }
+}

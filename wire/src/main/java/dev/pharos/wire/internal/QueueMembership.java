@@ -1,0 +1,26 @@
+package dev.pharos.wire.internal;
+
+import dev.pharos.wire.value.Bytes;
+import java.util.List;
+
+/**
+ * Defines which keys are contenders in the queue of a lock or an election: {@code NAME/ID}, or, if there are parts,
+ * {@code NAME/PART/ID}. An ID has no slash, so the keys of {@code orders/42} are not contenders for {@code orders}.
+ */
+public record QueueMembership(Bytes name, List<Bytes> parts) {
+    private static final Bytes SLASH = Bytes.fromUtf8("/");
+
+    /** The prefix of all contenders, and of the keys of nested queues. */
+    public Bytes prefix() {
+        return name.concat(SLASH);
+    }
+
+    /** @param key starts with the {@link #prefix} */
+    public boolean contains(Bytes key) {
+        int lastSlash = key.length() - 1;
+        while (key.byteAt(lastSlash) != '/') {
+            lastSlash--;
+        }
+        return lastSlash == name.length() ? parts.isEmpty() : parts.contains(key.slice(name.length() + 1, lastSlash));
+    }
+}
