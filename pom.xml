@@ -45,6 +45,8 @@
     <module>discovery-client</module>
     <module>haproxy-template</module>
     <module>agent</module>
+    <module>packaging/test-server</module>
+    <module>integrations/shedlock</module>
     <module>spring</module>
     <module>packaging/spring-boot3</module>
     <module>testing/console-tests</module>
@@ -111,6 +113,7 @@
     <dropwizard.version>4.2.39</dropwizard.version>
     <micrometer.version>1.16.9</micrometer.version>
     <aws.version>2.59.7</aws.version>
+    <shedlock.version>7.10.1</shedlock.version>
     <tink.version>1.24.0</tink.version>
 
     <!-- Libraries for tests and benchmarks -->
@@ -160,6 +163,11 @@
       <dependency>
         <groupId>dev.pharos</groupId>
         <artifactId>pharos-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-test-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -358,6 +366,8 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:${lint}</arg>
+              <!-- By default, the JVM generates code for each string concatenation, which slows down short processes. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

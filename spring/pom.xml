@@ -72,7 +72,7 @@
     <!-- Each of these enables a feature if the application has it. -->
     <dependency>
       <groupId>dev.pharos</groupId>
-      <artifactId>pharos-server</artifactId>
+      <artifactId>pharos-test-server</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -92,16 +92,6 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-test</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-test</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-validation</artifactId>
       <optional>true</optional>
     </dependency>
@@ -115,6 +105,21 @@
     <dependency>
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pharos</groupId>
+      <artifactId>pharos-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -72,10 +72,14 @@
         <artifactId>spring-boot3-starter-pharos</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- For tests: LocalCluster starts servers in the JVM. -->
       <dependency>
         <groupId>dev.pharos</groupId>
-        <artifactId>pharos-server</artifactId>
+        <artifactId>pharos-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pharos</groupId>
+        <artifactId>pharos-test-server</artifactId>
         <version>${project.version}</version>
       </dependency>
     </dependencies>

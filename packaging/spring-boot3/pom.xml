@@ -25,7 +25,7 @@
     <!-- As in the original, which is checked. -->
     <lint>all,-processing,-classfile</lint>
     <checkstyle.skip>true</checkstyle.skip>
-    <spotless.check.skip>true</spotless.check.skip>
+    <spotless.skip>true</spotless.skip>
     <sources>${project.build.directory}/generated-sources/spring</sources>
   </properties>
 
@@ -67,7 +67,7 @@
     </dependency>
     <dependency>
       <groupId>dev.pharos</groupId>
-      <artifactId>pharos-server</artifactId>
+      <artifactId>pharos-test-server</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -88,16 +88,6 @@
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-test</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-test</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -28,7 +28,7 @@
     <!-- Only for pharos.embedded.enabled=true and for @PharosTest. -->
     <dependency>
       <groupId>dev.pharos</groupId>
-      <artifactId>pharos-server</artifactId>
+      <artifactId>pharos-test-server</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

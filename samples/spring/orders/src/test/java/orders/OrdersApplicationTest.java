@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pharos.client.Client;
-import dev.pharos.spring.test.PharosTest;
+import dev.pharos.test.PharosTest;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

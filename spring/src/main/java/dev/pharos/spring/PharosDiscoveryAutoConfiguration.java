@@ -78,13 +78,13 @@ public final class PharosDiscoveryAutoConfiguration {
         DiscoveryOptions options =
                 DiscoveryOptions.defaults().withMetrics(metrics.getIfAvailable(() -> DiscoveryMetrics.NONE));
         if (StringUtils.hasText(own.instanceZone())) {
-            options = options.withLoadBalancer(options.loadBalancer().preferZone(own.instanceZone()));
+            options = options.withLoadBalancer(options.loadBalancer().withPreferredZone(own.instanceZone()));
         }
         if (StringUtils.hasText(connection.site())) {
             options = options.withSite(connection.site());
         }
         if (StringUtils.hasText(lookup.cacheDir())) {
-            options = options.withCacheFolder(Files.createDirectories(Path.of(lookup.cacheDir())));
+            options = options.withCacheDirectory(Files.createDirectories(Path.of(lookup.cacheDir())));
         }
         return DiscoveryClient.of(client, options);
     }

@@ -13,7 +13,6 @@ final class ArchitectureTest {
             .allow("coordination")
             .allow("integration", "coordination")
             .allow("internal.actuator", "internal.config", "coordination", "internal.registration")
-            .allow("test")
             .allow(
                     PackageMap.ENTRANCE,
                     "internal.connection",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Put;
 import dev.pharos.recipes.lock.LockLostException;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
 import dev.pharos.recipes.session.Session;
@@ -15,6 +16,7 @@ import dev.pharos.spring.coordination.PharosLocked;
 import dev.pharos.spring.integration.PharosLeaderInitiator;
 import dev.pharos.spring.integration.PharosLockRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -29,8 +31,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -73,7 +78,7 @@ class CoordinationTest extends ApplicationFixture {
         static final AtomicInteger RUNS = new AtomicInteger();
 
         @Scheduled(fixedDelay = 10)
-        @PharosLocked(holdAtLeast = "1h")
+        @PharosLocked(value = "nightly", holdAtLeast = "1h")
         public void run() {
             RUNS.incrementAndGet();
         }
@@ -134,12 +139,39 @@ class CoordinationTest extends ApplicationFixture {
 
     @Test
     @Tag("long")
-    void a_scheduled_job_is_skipped_while_its_lock_is_kept() {
-        start(Nightly.class);
+    void a_minimum_hold_survives_a_redeployment_and_ends_at_its_time() {
+        ConfigurableApplicationContext old = start(Nightly.class);
         await().until(() -> Nightly.RUNS.get() == 1);
+        old.close();
 
-        start(Nightly.class).getBean(Nightly.class).run();
+        ApplicationContext redeployed = start(Nightly.class);
+        redeployed.getBean(Nightly.class).run();
         assertThat(Nightly.RUNS).hasValue(1);
+        assertThat(redeployed
+                        .getBean(PharosLockRegistry.class)
+                        .obtain("nightly")
+                        .tryLock())
+                .isFalse();
+
+        client.kv()
+                .put(Put.of("locks/nightly/held-until", Instant.now().toString())
+                        .keepLease());
+        await().until(() -> Nightly.RUNS.get() == 2);
+    }
+
+    @Test
+    @Tag("long")
+    @ExtendWith(OutputCaptureExtension.class)
+    void an_outage_skips_a_scheduled_run_with_one_line_and_fails_other_calls(CapturedOutput log) {
+        Jobs jobs = start(Jobs.class, "pharos.call-timeout=1s").getBean(Jobs.class);
+        cluster.member(0).stop();
+
+        jobs.sweep();
+
+        assertThat(log.getAll())
+                .containsOnlyOnce("Skipped a scheduled run of Jobs.sweep")
+                .doesNotContain("	at ");
+        assertThatThrownBy(() -> jobs.ship(1, () -> "")).hasMessageContaining(cluster.endpoint());
     }
 
     @Test

@@ -158,7 +158,7 @@ class DiscoveryTest extends ApplicationFixture {
                 .withId(name)
                 .withHost("127.0.0.1")
                 .withWeight(weight)
-                .port("http", server.getAddress().getPort()));
+                .withPort("http", server.getAddress().getPort()));
         resources.add(registration);
         resources.add(() -> server.stop(0));
         registration.awaitRegistered(Duration.ofMinutes(1));
@@ -359,7 +359,7 @@ class DiscoveryTest extends ApplicationFixture {
                 .getBean(PharosServiceRegistry.class)
                 .register(PharosRegistration.of(RegistrationRequest.of("orders-grpc")
                         .withHost("127.0.0.1")
-                        .port("grpc", port)));
+                        .withPort("grpc", port)));
         PharosDiscoveryClient lookup = application.getBean(PharosDiscoveryClient.class);
         await().until(() -> lookup.getInstances("orders-grpc").size() == 1);
 
@@ -391,8 +391,8 @@ class DiscoveryTest extends ApplicationFixture {
                 .getBean(PharosServiceRegistry.class)
                 .register(PharosRegistration.of(RegistrationRequest.of("orders")
                         .withHost("127.0.0.1")
-                        .port("grpc", 9090)
-                        .drainTimeout(Duration.ofHours(1))));
+                        .withPort("grpc", 9090)
+                        .withDrainTimeout(Duration.ofHours(1))));
         await().until(() -> orders().size() == 2);
         EarlyServer server = application.getBean(EarlyServer.class);
         String slowConsumer = DiscoveryKeys.defaults().consumerAckPrefix("orders") + "slow";
@@ -414,7 +414,7 @@ class DiscoveryTest extends ApplicationFixture {
         ConfigurableApplicationContext application = start(NoBeans.class, PORT);
         PharosServiceRegistry registry = application.getBean(PharosServiceRegistry.class);
         registry.register(PharosRegistration.of(
-                RegistrationRequest.of("orders").withHost("127.0.0.1").port("grpc", 9090)));
+                RegistrationRequest.of("orders").withHost("127.0.0.1").withPort("grpc", 9090)));
         await().until(() -> orders().size() == 2);
 
         application.stop();

@@ -3,7 +3,7 @@ package dev.pharos.spring;
 import static org.awaitility.Awaitility.await;
 
 import dev.pharos.client.Client;
-import dev.pharos.spring.test.PharosTest;
+import dev.pharos.test.PharosTest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;

@@ -1,8 +1,17 @@
 package dev.pharos.server.embedded;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.server.KvServer;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.wire.Internal;
+import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
+import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseStatus;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +33,11 @@ import java.util.stream.Stream;
  * members know each other by ports that the next cluster wouldn't have; stop and start its members one by one instead.
  *
  * <p>With {@code --cert-file} or {@code --auto-tls} among the flags, the client URLs use https; likewise for peers.
+ *
+ * <p>Applications use the class of the same name in {@code pharos-test-server}, which calls this one by reflection.
  */
 public final class LocalCluster implements AutoCloseable {
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
     private static final long TIMEOUT_SECONDS = 60;
     private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -195,6 +207,28 @@ public final class LocalCluster implements AutoCloseable {
     @Internal
     public KvServer server() {
         return member(0).server();
+    }
+
+    /** Revokes all leases and deletes all keys, through a connection without TLS or a user. */
+    public void clear() {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(leader().endpoint())
+                .usePlaintext()
+                .build();
+        try {
+            DeleteRangeRequest everything = DeleteRangeRequest.newBuilder()
+                    .setKey(FIRST_KEY)
+                    .setRangeEnd(FIRST_KEY)
+                    .build();
+            LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
+            for (LeaseStatus lease :
+                    leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
+                leases.leaseRevoke(
+                        LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
+            }
+            KVGrpc.newBlockingStub(channel).deleteRange(everything);
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     /**

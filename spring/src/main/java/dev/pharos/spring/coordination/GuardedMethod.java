@@ -1,6 +1,9 @@
 package dev.pharos.spring.coordination;
 
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.recipes.lock.LockLostException;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
+import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.wire.internal.text.DurationText;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -9,6 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
@@ -110,25 +115,50 @@ final class GuardedMethod {
             return call.proceed();
         }
         String name = lockName(lock.get(), call);
+        Lock named = locks.obtain(name);
         try {
-            acquire(locks, name, lock.get().waitFor());
-        } catch (LockNotAcquiredException notAcquired) {
-            if (isScheduled && method.getReturnType() == void.class) {
+            acquire(locks, named, name);
+        } catch (LockNotAcquiredException | CallFailedException | SessionLostException notAcquired) {
+            if (!isScheduled || method.getReturnType() != void.class) {
+                throw notAcquired;
+            } else if (notAcquired instanceof LockNotAcquiredException) {
                 LOG.debug(LogMessage.format("Skipped a scheduled run: %s", notAcquired.getMessage()));
-                return null;
+            } else {
+                LOG.warn(LogMessage.format("Skipped a scheduled run of %s: %s", this, notAcquired.getMessage()));
             }
-            throw notAcquired;
+            return null;
         }
-        long startNanos = System.nanoTime();
         try {
             // The leadership may have ended during the wait.
-            return isFollower(leaderships) ? null : call.proceed();
-        } finally {
-            if (!locks.release(name, lock.get().holdAtLeast().minusNanos(System.nanoTime() - startNanos))) {
-                LOG.warn(LogMessage.format(
-                        "%s lost the lock %s while it ran, so another caller may have run at the same time",
-                        this, name));
+            if (isFollower(leaderships)) {
+                return null;
             }
+            startMinimumHold(locks, name);
+            return call.proceed();
+        } finally {
+            release(named, name);
+        }
+    }
+
+    /** The hold starts before the work, so that it also survives a crash. Without it, the work must still be done. */
+    private void startMinimumHold(NamedLocks locks, String name) {
+        Duration time = lock.orElseThrow().holdAtLeast();
+        try {
+            if (!time.isZero()) {
+                locks.holdAtLeast(name, time);
+            }
+        } catch (CallFailedException failure) {
+            LOG.warn(LogMessage.format(
+                    "%s may run again before holdAtLeast has passed: %s", this, failure.getMessage()));
+        }
+    }
+
+    private void release(Lock named, String name) {
+        try {
+            named.unlock();
+        } catch (LockLostException lost) {
+            LOG.warn(LogMessage.format(
+                    "%s lost the lock %s while it ran, so another caller may have run at the same time", this, name));
         }
     }
 
@@ -155,9 +185,13 @@ final class GuardedMethod {
         return Objects.requireNonNullElse(rule.name().getValue(variables, String.class), "");
     }
 
-    private void acquire(NamedLocks locks, String name, Duration timeout) {
+    private void acquire(NamedLocks locks, Lock named, String name) {
+        Duration timeout = lock.orElseThrow().waitFor();
+        if (!lock.orElseThrow().holdAtLeast().isZero()) {
+            locks.endExpiredHold(name);
+        }
         try {
-            if (!locks.tryAcquire(name, timeout)) {
+            if (!named.tryLock(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
                 throw new LockNotAcquiredException(this + " did not run, because another caller holds the lock " + name
                         + "; it waited " + DurationText.of(timeout) + ", as set by waitFor");
             }

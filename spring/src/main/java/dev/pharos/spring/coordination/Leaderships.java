@@ -47,7 +47,7 @@ public final class Leaderships implements SmartLifecycle {
 
     /** Returns the election with this name, as {@link PharosLeaderOnly} uses it. */
     public static Election election(Session session, String name) {
-        return Election.of(session, "leaders/" + NamedLocks.escape(name));
+        return Election.of(session, "leaders/" + NamedLocks.requireName(name));
     }
 
     synchronized void join(String name) {

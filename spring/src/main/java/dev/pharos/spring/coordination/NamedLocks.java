@@ -1,81 +1,55 @@
 package dev.pharos.spring.coordination;
 
+import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Kv;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.lock.DistributedLock;
 import dev.pharos.recipes.lock.LockHandle;
-import dev.pharos.recipes.lock.LockLostException;
 import dev.pharos.recipes.lock.LockNotAcquiredException;
+import dev.pharos.recipes.lock.ReentrantDistributedLock;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
 
 /**
- * Distributed locks by name that belong to a thread and are reentrant. {@link PharosLocked} and the lock registry for
- * Spring Integration both use them, so they exclude each other. Thread-safe.
+ * The application's distributed locks, by name. They are {@link ReentrantDistributedLock}s under {@code locks/}, for
+ * whose holders a stopping application waits. {@link PharosLocked} and the lock registry for Spring Integration both
+ * use them, so they exclude each other. Thread-safe.
  */
 public final class NamedLocks implements AutoCloseable {
     private static final String PREFIX = "locks/";
 
     private final Session session;
-    private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
     private final InFlightCounter holders = new InFlightCounter();
-
-    private record Owner(Thread thread, String name) {
-        static Owner current(String name) {
-            return new Owner(Thread.currentThread(), name);
-        }
-    }
-
-    private record Hold(LockHandle handle, int count) {}
 
     public NamedLocks(Session session) {
         this.session = session;
     }
 
-    /** Escapes slashes, because the keys of one lock or election must not be inside the folder of another. */
-    static String escape(String name) {
+    static String requireName(String name) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name of a lock or an election must not be empty");
         }
-        return name.replace("%", "%25").replace("/", "%2F");
+        return name;
     }
 
     /**
-     * Acquires the lock for this thread. Returns false if others hold it until the timeout, which may be zero.
-     *
-     * @throws dev.pharos.client.model.CallFailedException if the cluster refuses, or doesn't answer
-     * @throws dev.pharos.recipes.session.SessionLostException if the session has no lease
-     * @throws LockLostException if this thread has acquired the lock before, and lost it
-     * @throws LockNotAcquiredException if the application stops, and this thread holds no other lock
+     * Returns the lock with this name. It behaves like a {@link ReentrantDistributedLock}. While the application stops,
+     * locking throws {@link LockNotAcquiredException} unless the thread already holds a lock.
      */
-    public boolean tryAcquire(String name, Duration timeout) throws InterruptedException {
-        Owner owner = Owner.current(name);
-        Hold hold = holds.get(owner);
-        if (hold != null) {
-            if (!hold.handle().isHeldSafely()) {
-                throw new LockLostException("this thread has lost the lock " + name);
-            }
-            holds.put(owner, new Hold(hold.handle(), hold.count() + 1));
-            return true;
-        }
-        if (!holders.mayBegin()) {
-            throw stopping(name);
-        }
-        Optional<LockHandle> handle =
-                DistributedLock.of(session, PREFIX + escape(name)).tryAcquire(timeout);
-        if (handle.isPresent() && !holders.tryBegin()) {
-            handle.get().close();
-            throw stopping(name);
-        }
-        handle.ifPresent(acquired -> holds.put(owner, new Hold(acquired, 1)));
-        return handle.isPresent();
+    public Lock obtain(String name) {
+        return new CountedLock(name);
     }
 
-    private static LockNotAcquiredException stopping(String name) {
-        return new LockNotAcquiredException(name + " was not acquired, because the application stops");
+    private ReentrantDistributedLock jdkLock(String name) {
+        return DistributedLock.of(session, PREFIX + requireName(name)).asJdkLock();
     }
 
     /**
@@ -85,47 +59,121 @@ public final class NamedLocks implements AutoCloseable {
      * @throws IllegalMonitorStateException if this thread hasn't acquired the lock
      */
     public LockHandle held(String name) {
-        return hold(name).handle();
-    }
-
-    private Hold hold(String name) {
-        Hold hold = holds.get(Owner.current(name));
-        if (hold == null) {
-            throw new IllegalMonitorStateException("this thread does not hold the lock " + name);
-        }
-        return hold;
+        return jdkLock(name).handle();
     }
 
     /**
-     * Undoes one acquisition of this thread. The last one releases the lock.
-     *
-     * @param delay how long the lock stays held after the last one; this call doesn't wait for that
-     * @return false if the lock was lost while this thread used it
-     * @throws IllegalMonitorStateException if this thread hasn't acquired the lock
+     * Keeps a lock that this thread holds from being acquired for this long, even if this application stops. A key with
+     * a lease of its own waits in the lock's queue, and so becomes the next holder.
      */
-    public boolean release(String name, Duration delay) {
-        Hold hold = hold(name);
-        boolean wasHeld = hold.handle().isHeldSafely();
-        if (hold.count() > 1) {
-            holds.put(Owner.current(name), new Hold(hold.handle(), hold.count() - 1));
-            return wasHeld;
+    void holdAtLeast(String name, Duration time) {
+        Instant end = Instant.now().plus(time);
+        long lease = session.client().leases().grant(Duration.ofSeconds(time.toSeconds() + 1));
+        held(name).commit(Txn.of(Put.of(holdKey(name), end.toString()).withLease(lease)));
+    }
+
+    /** Ends a minimum hold whose time has passed. Its lease can last much longer, since leader elections renew it. */
+    void endExpiredHold(String name) {
+        Kv kv = session.client().kv();
+        kv.get(holdKey(name))
+                .filter(NamedLocks::hasExpired)
+                .ifPresent(hold -> kv.commit(Txn.when(Compare.unchanged(hold)).then(Delete.key(hold.key()))));
+    }
+
+    private static String holdKey(String name) {
+        return PREFIX + requireName(name) + "/held-until";
+    }
+
+    private static boolean hasExpired(KeyValue hold) {
+        try {
+            return !Instant.parse(hold.value().toUtf8()).isAfter(Instant.now());
+        } catch (DateTimeParseException foreign) {
+            return false;
         }
-        holds.remove(Owner.current(name));
-        holders.end();
-        if (delay.compareTo(Duration.ZERO) > 0) {
-            CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(() -> {
-                        CompletableFuture<Void> unused = hold.handle().closeAsync();
-                    });
-        } else {
-            hold.handle().close();
-        }
-        return wasHeld;
     }
 
     /** Waits up to 30 seconds for the holders, because the session closes next and releases their locks. */
     @Override
     public void close() {
         holders.close("a lock");
+    }
+
+    /** Counts its holders for {@link #close}. */
+    private final class CountedLock implements Lock {
+        private final String name;
+        private final ReentrantDistributedLock lock;
+
+        CountedLock(String name) {
+            this.name = name;
+            this.lock = jdkLock(name);
+        }
+
+        @Override
+        // The caller unlocks.
+        @SuppressWarnings("LockNotBeforeTry")
+        public void lock() {
+            requireRunning();
+            lock.lock();
+            count(true);
+        }
+
+        @Override
+        public void lockInterruptibly() throws InterruptedException {
+            requireRunning();
+            lock.lockInterruptibly();
+            count(true);
+        }
+
+        @Override
+        public boolean tryLock() {
+            requireRunning();
+            return count(lock.tryLock());
+        }
+
+        @Override
+        public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+            requireRunning();
+            return count(lock.tryLock(time, unit));
+        }
+
+        private void requireRunning() {
+            if (!holders.mayBegin()) {
+                throw stopping();
+            }
+        }
+
+        private boolean count(boolean isAcquired) {
+            if (isAcquired && !holders.tryBegin()) {
+                lock.unlock();
+                throw stopping();
+            }
+            return isAcquired;
+        }
+
+        private LockNotAcquiredException stopping() {
+            return new LockNotAcquiredException(name + " was not acquired, because the application stops");
+        }
+
+        @Override
+        public void unlock() {
+            boolean isCounted = lock.getHoldCount() > 0;
+            try {
+                lock.unlock();
+            } finally {
+                if (isCounted) {
+                    holders.end();
+                }
+            }
+        }
+
+        @Override
+        public Condition newCondition() {
+            return lock.newCondition();
+        }
+
+        @Override
+        public String toString() {
+            return lock.toString();
+        }
     }
 }

@@ -34,8 +34,9 @@ public @interface PharosLocked {
     String waitFor() default "0s";
 
     /**
-     * How long the lock stays held from its start, even if the method returns earlier. With this, a short job doesn't
-     * run again on an instance whose clock is a little late. Can't be combined with {@link #waitFor}.
+     * How long the lock stays held from its start, even if the method returns or the application stops earlier. With
+     * this, a short job doesn't run again on an instance whose clock is a little late, or after a redeployment. Can't
+     * be combined with {@link #waitFor}.
      */
     String holdAtLeast() default "0s";
 }

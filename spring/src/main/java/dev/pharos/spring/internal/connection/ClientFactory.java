@@ -20,7 +20,7 @@ import org.springframework.util.ClassUtils;
  * bootstrap context, because imported configuration needs a client before there are beans. Thread-safe.
  */
 public final class ClientFactory implements AutoCloseable {
-    private static final String SERVER_CLASS = "dev.pharos.server.embedded.LocalCluster";
+    private static final String SERVER_CLASS = "dev.pharos.test.LocalCluster";
 
     private final List<Client> clients = new ArrayList<>();
     private @Nullable EmbeddedServer server;
@@ -58,7 +58,7 @@ public final class ClientFactory implements AutoCloseable {
         if (!ClassUtils.isPresent(SERVER_CLASS, ClientFactory.class.getClassLoader())) {
             throw new PharosStartupException(
                     "The embedded Pharos server is enabled, but it is not on the class path.",
-                    "Add the dependency dev.pharos:pharos-server: with scope test for @PharosTest, with scope"
+                    "Add the dependency dev.pharos:pharos-test-server: with scope test for @PharosTest, with scope"
                             + " runtime for pharos.embedded.enabled=true.",
                     null);
         }

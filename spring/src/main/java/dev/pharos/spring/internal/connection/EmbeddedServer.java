@@ -1,6 +1,6 @@
 package dev.pharos.spring.internal.connection;
 
-import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.test.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -76,8 +76,8 @@ public final class RegistrationFactory {
                         Objects.requireNonNullElse(attributes.version(), ""),
                         attributes.tags(),
                         attributes.metadata()))
-                .ttl(registration.ttl())
-                .drainTimeout(registration.drainTimeout());
+                .withTtl(registration.ttl())
+                .withDrainTimeout(registration.drainTimeout());
         if (StringUtils.hasText(registration.instanceId())) {
             request = request.withId(registration.instanceId());
         }
@@ -86,7 +86,7 @@ public final class RegistrationFactory {
             request = withWebServer(request, host, port);
         }
         for (Map.Entry<String, Integer> other : address.ports().entrySet()) {
-            request = request.port(other.getKey(), other.getValue());
+            request = request.withPort(other.getKey(), other.getValue());
         }
         return request;
     }
@@ -95,19 +95,19 @@ public final class RegistrationFactory {
         boolean isSecure = address.scheme() == null
                 ? usesTls("server.ssl").orElse(false)
                 : "https".equalsIgnoreCase(address.scheme());
-        RegistrationRequest result = request.port(isSecure ? "https" : "http", port);
+        RegistrationRequest result = request.withPort(isSecure ? "https" : "http", port);
         URI management = PharosRegistration.uri(isSecure, host, port);
         int managementPort = port(address.managementPort(), "local.management.port");
         if (managementPort > 0 && managementPort != port(null, "local.server.port")) {
-            result = result.port("management", managementPort);
+            result = result.withPort("management", managementPort);
             management =
                     PharosRegistration.uri(usesTls("management.server.ssl").orElse(isSecure), host, managementPort);
         }
         if (StringUtils.hasText(check.healthCheckUrl())) {
-            return result.checks(healthCheck(check.healthCheckUrl()));
+            return result.withChecks(healthCheck(check.healthCheckUrl()));
         }
         return StringUtils.hasText(check.healthCheckPath())
-                ? result.checks(healthCheck(
+                ? result.withChecks(healthCheck(
                         management.resolve("/").resolve(check.healthCheckPath()).toString()))
                 : result;
     }

@@ -1,19 +1,11 @@
-package dev.pharos.server.embedded;
+package dev.pharos.test;
 
-import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.datadir.DurableDirectories;
-import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
-import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
-import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
-import dev.pharos.wire.proto.etcdserverpb.LeaseLeasesRequest;
-import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
-import dev.pharos.wire.proto.etcdserverpb.LeaseStatus;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -24,7 +16,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * JUnit 5 extension that starts a {@link LocalCluster} for a test class and stops it afterwards. The data is in a
- * temporary folder, which is deleted. Test methods and lifecycle methods can have a parameter of type {@code
+ * temporary directory, which is deleted. Test methods and lifecycle methods can have a parameter of type {@code
  * LocalCluster}.
  *
  * <pre>{@code
@@ -42,18 +34,19 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * <p>For more members, flags, or an empty store before each test, register it as a static field: {@code
  * @RegisterExtension static final LocalClusterExtension PHAROS = LocalClusterExtension.withMembers(3)}.
  *
- * <p>JUnit is an optional dependency of this module; your tests bring it. Not thread-safe: one test class at a time
+ * <p>Not thread-safe: one test class at a time
  * uses an instance.
  */
 public final class LocalClusterExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback, ParameterResolver {
-    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
-
     private final int members;
     private final List<String> flags;
     private final boolean emptiesStore;
-    private @Nullable Path folder;
+    private @Nullable Path directory;
     private @Nullable LocalCluster cluster;
+
+    /** A {@code @Nested} class shares the cluster of its outer class. */
+    private int openClasses;
 
     /** One member with default options. */
     public LocalClusterExtension() {
@@ -72,9 +65,7 @@ public final class LocalClusterExtension
      * @param flags command-line flags for each of them, such as {@code --quota-backend-bytes=16777216}
      */
     public static LocalClusterExtension withMembers(int members, String... flags) {
-        if (members < 1) {
-            throw new IllegalArgumentException("a cluster has at least one member, not " + members);
-        }
+        LocalCluster.requireMembers(members);
         return new LocalClusterExtension(members, List.of(flags), false);
     }
 
@@ -99,51 +90,47 @@ public final class LocalClusterExtension
 
     @Override
     public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
+        if (openClasses++ > 0) {
+            return;
+        }
         Path data =
                 Files.createTempDirectory("pharos-" + context.getDisplayName().replaceAll("\\W", "") + "-");
-        folder = data;
+        directory = data;
         String[] more = flags.toArray(new String[0]);
         cluster = members == 1 ? LocalCluster.start(data, more) : LocalCluster.start(data, members, more);
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        if (!emptiesStore) {
-            return;
-        }
-        ManagedChannel channel = NettyChannelBuilder.forTarget(cluster().endpoint())
-                .usePlaintext()
-                .build();
-        try {
-            DeleteRangeRequest everything = DeleteRangeRequest.newBuilder()
-                    .setKey(FIRST_KEY)
-                    .setRangeEnd(FIRST_KEY)
-                    .build();
-            LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
-            for (LeaseStatus lease :
-                    leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance()).getLeasesList()) {
-                leases.leaseRevoke(
-                        LeaseRevokeRequest.newBuilder().setID(lease.getID()).build());
-            }
-            KVGrpc.newBlockingStub(channel).deleteRange(everything);
-        } finally {
-            channel.shutdownNow();
+        if (emptiesStore) {
+            cluster().clear();
         }
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
+    public void afterAll(ExtensionContext context) throws IOException {
+        if (--openClasses > 0) {
+            return;
+        }
         LocalCluster running = cluster;
-        Path data = folder;
+        Path data = directory;
         cluster = null;
-        folder = null;
+        directory = null;
         try {
             if (running != null) {
                 running.close();
             }
         } finally {
             if (data != null) {
-                DurableDirectories.remove(data);
+                delete(data);
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
             }
         }
     }

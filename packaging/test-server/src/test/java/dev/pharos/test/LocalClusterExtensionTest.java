@@ -1,17 +1,18 @@
-package dev.pharos.server.embedded;
+package dev.pharos.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
-import dev.pharos.kvstore.validation.TestRequests;
-import dev.pharos.server.LocalClusterClient;
+import dev.pharos.client.Client;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Runs test classes that use the extension, as JUnit runs those of users. */
@@ -24,7 +25,7 @@ class LocalClusterExtensionTest {
                 .selectors(selectClass(WithParameter.class))
                 .execute()
                 .testEvents()
-                .assertStatistics(tests -> tests.succeeded(2).failed(0));
+                .assertStatistics(tests -> tests.succeeded(3).failed(0));
         assertThat(Files.exists(FOLDER.get())).isFalse();
     }
 
@@ -35,6 +36,27 @@ class LocalClusterExtensionTest {
                 .execute()
                 .testEvents()
                 .assertStatistics(tests -> tests.succeeded(2).failed(0));
+    }
+
+    @Test
+    void members_run_in_their_own_class_loader_and_can_be_restarted(@TempDir Path directory) throws Exception {
+        ClassLoader servers =
+                Isolated.ofClass("io.netty.channel.Channel").type().getClassLoader();
+        assertThat(servers.getParent()).isEqualTo(ClassLoader.getPlatformClassLoader());
+        try (LocalCluster cluster = LocalCluster.start(directory, 3);
+                Client client = Client.builder().endpoints(cluster.clientUrls()).build()) {
+            client.kv().put("a", "1");
+            LocalServer leader = cluster.leader();
+            assertThat(cluster.followers()).hasSize(2).doesNotContain(leader);
+            leader.stop();
+            assertThat(leader.isRunning()).isFalse();
+            assertThat(cluster.leader()).isNotEqualTo(leader);
+            leader.start();
+            assertThat(cluster.members()).contains(leader);
+            assertThat(client.kv().get("a")).isPresent();
+        }
+        assertThatThrownBy(() -> LocalCluster.start(directory, "--no-such-flag"))
+                .hasMessageContaining("no-such-flag");
     }
 
     @Test
@@ -50,6 +72,14 @@ class LocalClusterExtensionTest {
         void writes(LocalCluster cluster) {
             FOLDER.set(cluster.member(0).dataDir());
             write(cluster);
+        }
+
+        @Nested
+        final class Inner {
+            @Test
+            void shares_it(LocalCluster cluster) {
+                is_the_same(cluster);
+            }
         }
 
         @Test
@@ -76,17 +106,16 @@ class LocalClusterExtensionTest {
         }
 
         private static void writesIntoAnEmptyStore() {
-            try (LocalClusterClient client = new LocalClusterClient(PHAROS.cluster())) {
-                assertThat(client.kv().range(TestRequests.range("a")).getKvsList())
-                        .isEmpty();
+            try (Client client = Client.connect(PHAROS.cluster().clientUrl())) {
+                assertThat(client.kv().get("a")).isEmpty();
             }
             write(PHAROS.cluster());
         }
     }
 
     private static void write(LocalCluster cluster) {
-        try (LocalClusterClient client = new LocalClusterClient(cluster)) {
-            client.kv().put(TestRequests.put("a", "1"));
+        try (Client client = Client.connect(cluster.clientUrl())) {
+            client.kv().put("a", "1");
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.pharos.spring.test;
+package dev.pharos.test;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -12,7 +12,7 @@ import org.springframework.test.context.TestPropertySource;
 
 /**
  * A {@code @SpringBootTest} with a real Pharos server inside, on a free port and with an empty store. Tests that share
- * an application context share the server. It needs {@code dev.pharos:pharos-server} on the test class path.
+ * an application context share the server. The application needs Pharos' Spring Boot starter.
  *
  * <pre>{@code
  * @PharosTest(webEnvironment = WebEnvironment.RANDOM_PORT)

@@ -1,0 +1,126 @@
+package dev.pharos.shedlock;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.recipes.WriteConflictException;
+import dev.pharos.recipes.atomic.DistributedAtomicValue;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import net.javacrumbs.shedlock.core.AbstractSimpleLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+import net.javacrumbs.shedlock.support.Utils;
+
+/**
+ * Stores ShedLock's locks in Pharos or etcd.
+ *
+ * <pre>{@code
+ * @Bean
+ * LockProvider lockProvider(Client client) {
+ *     return new PharosLockProvider(client);
+ * }
+ * }</pre>
+ *
+ * <p><b>Guarantee.</b> That of ShedLock's JDBC provider. A lock lasts until it is unlocked and {@code lockAtLeastFor}
+ * has passed, or until {@code lockAtMostFor} has passed. Neither time depends on the life of the application, or on
+ * leader elections in the cluster. Locks can be extended. If the cluster doesn't answer, a call throws
+ * {@link LockException}; an empty result always means that the lock is held.
+ *
+ * <p><b>Limits.</b> As everywhere in ShedLock, the clocks of the instances must agree, and a job that runs for longer
+ * than {@code lockAtMostFor} loses its lock without noticing. These locks don't exclude a {@code DistributedLock}.
+ *
+ * <p>Each lock is one key, whose value is the time until which it is locked, followed by its holder. Thread-safe.
+ */
+public final class PharosLockProvider implements ExtensibleLockProvider {
+    private final Client client;
+    private final String prefix;
+
+    /** Creates a provider whose keys are {@code shedlock/NAME}. */
+    public PharosLockProvider(Client client) {
+        this(client, "shedlock/");
+    }
+
+    /** @param prefix precedes the names of the locks in their keys; only providers with the same prefix share locks */
+    public PharosLockProvider(Client client, String prefix) {
+        this.client = client;
+        this.prefix = prefix;
+    }
+
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        KeyLock lock = new KeyLock(configuration, Utils.getHostname() + " " + UUID.randomUUID());
+        return lock.write(current -> current.isPresent() && !lock.hasExpired(current.get()) ? current : lock.held());
+    }
+
+    /** One acquisition. Its holder is unique, so it never changes the lock of a successor. */
+    private final class KeyLock extends AbstractSimpleLock {
+        private final String key;
+        private final String holder;
+
+        KeyLock(LockConfiguration configuration, String holder) {
+            super(configuration);
+            this.key = prefix + configuration.getName();
+            this.holder = holder;
+        }
+
+        @Override
+        protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+            KeyLock lock = new KeyLock(extended, holder);
+            return lock.write(current -> isOwn(current) && !hasExpired(current.orElseThrow()) ? lock.held() : current);
+        }
+
+        @Override
+        protected void doUnlock() {
+            Instant end = lockConfiguration.getLockAtLeastUntil();
+            Optional<String> unlocked = end.isAfter(ClockProvider.now()) ? heldUntil(end) : Optional.empty();
+            // The lock of a job that was interrupted is released, too.
+            boolean wasInterrupted = Thread.interrupted();
+            try {
+                write(current -> isOwn(current) ? unlocked : current);
+            } finally {
+                if (wasInterrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+        }
+
+        /** Changes the key atomically. Returns this lock if the key then says that it is held. */
+        Optional<SimpleLock> write(UnaryOperator<Optional<String>> change) {
+            try {
+                Optional<String> value =
+                        DistributedAtomicValue.ofString(client, key).compute(change);
+                return value.equals(held()) ? Optional.of(this) : Optional.empty();
+            } catch (CallFailedException | WriteConflictException failure) {
+                throw new LockException("cannot update the lock " + key + ": " + failure.getMessage(), failure);
+            }
+        }
+
+        Optional<String> held() {
+            return heldUntil(lockConfiguration.getLockAtMostUntil());
+        }
+
+        private Optional<String> heldUntil(Instant end) {
+            return Optional.of(end + " " + holder);
+        }
+
+        private boolean isOwn(Optional<String> value) {
+            return value.isPresent() && value.get().endsWith(" " + holder);
+        }
+
+        boolean hasExpired(String value) {
+            try {
+                return !Instant.parse(value.split(" ", 2)[0]).isAfter(ClockProvider.now());
+            } catch (DateTimeParseException foreign) {
+                throw new LockException(
+                        "the value of " + key + " is not a lock; delete the key, or give the provider another prefix",
+                        foreign);
+            }
+        }
+    }
+}

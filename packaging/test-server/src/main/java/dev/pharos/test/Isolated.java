@@ -1,0 +1,119 @@
+package dev.pharos.test;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object of the server, which is called by reflection. The server and its libraries are stored as jars inside this
+ * artifact. Their class loader sees only the JDK, so the server and the application may use different versions of
+ * Netty, gRPC, Protobuf and RocksDB.
+ *
+ * @param target null for the static methods of the type
+ */
+record Isolated(Class<?> type, @Nullable Object target) {
+    private static final String LIBRARIES = "/META-INF/pharos-server/";
+
+    /** One loader serves all clusters, so that the classes and the native libraries are loaded once. */
+    private static @Nullable ClassLoader loader;
+
+    static Isolated of(Object target) {
+        return new Isolated(target.getClass(), target);
+    }
+
+    static Isolated ofClass(String name) {
+        try {
+            return new Isolated(loader().loadClass(name), null);
+        } catch (ClassNotFoundException missing) {
+            throw new IllegalStateException(
+                    "the jar of pharos-test-server contains no server; install it again with: mvn -Pquick install",
+                    missing);
+        }
+    }
+
+    private static synchronized ClassLoader loader() {
+        if (loader == null) {
+            try (InputStream index = Isolated.class.getResourceAsStream(LIBRARIES + "classpath")) {
+                // Before this module is packaged, its dependency on the server provides the classes.
+                loader = index == null
+                        ? Isolated.class.getClassLoader()
+                        : unpack(new String(index.readAllBytes(), StandardCharsets.UTF_8));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(
+                        "cannot unpack the server into " + System.getProperty("java.io.tmpdir"), failure);
+            }
+        }
+        return loader;
+    }
+
+    private static ClassLoader unpack(String classPath) throws IOException {
+        Path directory = Files.createTempDirectory("pharos-test-server");
+        directory.toFile().deleteOnExit();
+        List<URL> jars = new ArrayList<>();
+        for (String entry : classPath.strip().split(":", -1)) {
+            Path jar = directory.resolve(Path.of(entry).getFileName());
+            jar.toFile().deleteOnExit();
+            try (InputStream content = Isolated.class.getResourceAsStream(LIBRARIES + jar.getFileName())) {
+                Files.copy(Objects.requireNonNull(content, entry), jar);
+            }
+            jars.add(jar.toUri().toURL());
+        }
+        return new URLClassLoader("pharos-server", jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Calls a method that cannot be interrupted, and returns its result. */
+    Object get(String name) {
+        try {
+            return Objects.requireNonNull(call(name));
+        } catch (InterruptedException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Like {@link #get}, for a method without a result. */
+    void run(String name) {
+        try {
+            call(name);
+        } catch (InterruptedException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** Calls the method with this name and number of arguments. Threads that it starts inherit the server's loader. */
+    @Nullable
+    Object call(String name, Object... arguments) throws InterruptedException {
+        Method method = Stream.of(type.getMethods())
+                .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
+                .findAny()
+                .orElseThrow();
+        Thread thread = Thread.currentThread();
+        ClassLoader callers = thread.getContextClassLoader();
+        thread.setContextClassLoader(type.getClassLoader());
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException failed) {
+            if (failed.getCause() instanceof InterruptedException interruption) {
+                throw interruption;
+            }
+            throw failed.getCause() instanceof RuntimeException plain
+                    ? plain
+                    : new IllegalStateException(failed.getCause());
+        } catch (IllegalAccessException impossible) {
+            throw new LinkageError(method.toString(), impossible);
+        } finally {
+            thread.setContextClassLoader(callers);
+        }
+    }
+}
