@@ -48,6 +48,7 @@ final class CallLimits implements ServerInterceptor {
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int FRAME_OVERHEAD_BYTES = 256;
     private static final int MAX_OPERATIONS = 10_000;
+    private static final int MAX_WAITING_CALLS = 128;
 
     /** What a client may leave unread besides responses, which have flow control: refusals and acknowledgements. */
     private static final int MAX_UNREAD_BYTES = 4 << 20;
@@ -84,6 +85,24 @@ final class CallLimits implements ServerInterceptor {
         });
         grpc.decoder().frameListener(new FrameCharger(grpc, frames));
         grpc.connection().addListener(new Http2ConnectionAdapter() {
+            private int waitingCalls;
+
+            /**
+             * A call is charged when its task runs, and the loop can read calls much faster than it runs those tasks.
+             * The connection is therefore not read while many of its calls are waiting.
+             */
+            @Override
+            public void onStreamActive(Http2Stream stream) {
+                if (++waitingCalls == MAX_WAITING_CALLS) {
+                    connection.config().setAutoRead(false);
+                }
+                loop.execute(() -> {
+                    if (--waitingCalls == 0) {
+                        connection.config().setAutoRead(true);
+                    }
+                });
+            }
+
             /** gRPC would keep the stream of an ended call for as long as the client likes (RFC 9113, 8.1). */
             @Override
             public void onStreamHalfClosed(Http2Stream stream) {
