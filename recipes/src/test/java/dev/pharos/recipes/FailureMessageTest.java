@@ -70,6 +70,10 @@ final class FailureMessageTest {
         assertExplained(() -> lock.acquire(SHORT), "locks/report was not acquired within 0.3s");
         assertExplained(() -> lock.tryAcquire(SHORT), "locks/report");
         assertExplained(lock::tryAcquire, "locks/report was not acquired");
+        try (Session brief = Session.openRecovering(client, Duration.ofSeconds(1))) {
+            assertExplained(DistributedLock.of(brief, "locks/report").asJdkLock()::lock, "the session has no lease");
+        }
+
         DistributedLock sessionless = DistributedLock.of(client, "locks/other");
         assertExplained(() -> sessionless.acquire(SHORT), "locks/other");
         assertExplained(() -> sessionless.acquire(Duration.ofSeconds(2)), "locks/other", "the session has no lease");

@@ -69,6 +69,7 @@ public final class Futures {
 
     /** Like {@link #awaitUninterruptibly(CompletableFuture)}, but returns after the timeout, without cancelling. */
     public static void awaitUninterruptibly(CompletableFuture<?> future, Duration timeout) {
+        rejectTransportThread();
         try {
             Uninterruptibles.getUninterruptibly(future, timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException failed) {
@@ -78,7 +79,8 @@ public final class Futures {
         }
     }
 
-    private static void rejectTransportThread() {
+    /** @throws IllegalStateException on the client's network thread, which would wait for itself */
+    public static void rejectTransportThread() {
         if (Thread.currentThread() instanceof TransportThread) {
             throw new IllegalStateException("this is the client's network thread, which must not wait for an answer:"
                     + " use the asynchronous methods, or run this code on another thread (Client.dispatcher())");

@@ -22,6 +22,7 @@ import dev.pharos.wire.proto.pharospb.FollowRequest;
 import dev.pharos.wire.proto.pharospb.FollowResponse;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.Position;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Collection;
@@ -238,7 +239,12 @@ public final class ConsumerAckReporter implements AutoCloseable {
         } else {
             keys.put(
                     prefix,
-                    PersistentKey.start(requireNonNull(use).session(), prefix + UUID.randomUUID(), ack.encode()));
+                    PersistentKey.start(
+                            requireNonNull(use).session(),
+                            Bytes.fromUtf8(prefix + UUID.randomUUID()),
+                            Bytes.fromUtf8(ack.encode()),
+                            false,
+                            DiscoveryKeys.fencePrefix(prefix)));
         }
     }
 

@@ -10,6 +10,7 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.internal.ConsumerAck;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.FailoverPolicy;
 import dev.pharos.wire.value.Bytes;
 import java.util.Map;
@@ -25,12 +26,14 @@ import java.util.function.Supplier;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ConsumerAckWaiter implements WatchListener {
     private final long revision;
+    private final String prefix;
     private final Supplier<CompletableFuture<Boolean>> mayHaveOthers;
     private final Map<Bytes, Long> acknowledged = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    private ConsumerAckWaiter(long revision, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
+    private ConsumerAckWaiter(long revision, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
         this.revision = revision;
+        this.prefix = prefix;
         this.mayHaveOthers = mayHaveOthers;
     }
 
@@ -41,7 +44,7 @@ final class ConsumerAckWaiter implements WatchListener {
      */
     static CompletableFuture<Void> whenAcked(
             long revision, Client client, String prefix, Supplier<CompletableFuture<Boolean>> mayHaveOthers) {
-        ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, mayHaveOthers);
+        ConsumerAckWaiter waiter = new ConsumerAckWaiter(revision, prefix, mayHaveOthers);
         Watcher watcher = client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), waiter);
         waiter.done.whenComplete((all, failure) -> watcher.close());
         return waiter.done;
@@ -65,7 +68,7 @@ final class ConsumerAckWaiter implements WatchListener {
             acknowledged.clear();
         }
         for (WatchEvent event : batch.events()) {
-            if (event.isPut()) {
+            if (event.isPut() && !DiscoveryKeys.isFenceKey(prefix, event.key())) {
                 acknowledged.put(
                         event.key(),
                         ConsumerAck.parse(event.keyValue().value().toUtf8()).revision());

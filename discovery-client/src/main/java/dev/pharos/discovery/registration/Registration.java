@@ -115,7 +115,11 @@ public final class Registration implements HealthPublisher, AutoCloseable {
         Bytes keyBytes = Bytes.fromUtf8(keyName);
         Bytes value = published.encode();
         this.key = PersistentKey.start(
-                session, keyBytes, value, request.takesOver(), keys.fencePrefix(instance.service()));
+                session,
+                keyBytes,
+                value,
+                request.takesOver(),
+                DiscoveryKeys.fencePrefix(keys.typePrefix(instance.service(), KeyType.INSTANCE)));
         this.metrics = RegistrationMetrics.start(metrics, instance.service());
         key.addListener(this::onKeyChange);
         key.onRefusalChange(this::notifyListeners);

@@ -247,9 +247,18 @@ final class LateRequestsTest {
         });
         assertNothingComesBack("mail/i/", "mail/w/");
         assertThat(read("done/")).hasSize(added.get()).allMatch(result -> result.version() == 1);
+    }
 
-        // A late claim would take this item from all consumers.
-        assertThat(read("mail/c/")).isEmpty();
+    @Test
+    void late_claims_take_no_item() throws InterruptedException {
+        for (Session session : sessions) {
+            WorkQueue queue = resources.push(WorkQueue.of(session, "mail"));
+            queue.add("to anna");
+            network.holdNextWrite();
+            queue.poll(PATIENCE).orElseThrow().release();
+            network.deliverAll();
+            assertThat(read("mail/c/")).isEmpty();
+        }
     }
 
     @Test

@@ -5,7 +5,6 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.internal.contention.HeadPosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
 import dev.pharos.recipes.internal.retry.Timeouts;
@@ -118,14 +117,14 @@ public final class Election {
      * the session ends.
      */
     public CompletableFuture<Leadership> campaignAsync(String value) {
-        return ReleasingFutures.map(campaign(value, WaitLimit.none()), Optional::orElseThrow, Election::resign);
+        return ReleasingFutures.map(campaign(value, WaitLimit.none()), Optional::orElseThrow, Leadership::resignAsync);
     }
 
     private CompletableFuture<Optional<Leadership>> campaign(String value, WaitLimit limit) {
         return ReleasingFutures.map(
                 Campaign.start(queue, value, limit),
                 first -> first.map(position -> Leadership.start(queue, position, safetyMargin)),
-                first -> first.ifPresent(HeadPosition::release));
+                Election::resign);
     }
 
     public Optional<Candidate> leader() {

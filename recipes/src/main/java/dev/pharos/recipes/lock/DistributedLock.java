@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The keys are those of etcd's Go client and of {@code etcdctl lock}, which wait in the same queue. They are stored
  * under the name plus a slash; don't store data there. Locks such as {@code orders} and {@code orders/42} are
- * independent.
+ * independent, except that the names {@code NAME/read} and {@code NAME/write} belong to a read-write lock.
  */
 // Nothing waits for the futures of some releases.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -127,7 +127,8 @@ public final class DistributedLock {
     }
 
     private static Function<Session, Acquisition> mutex(String name) {
-        return session -> new Acquisition.Queued(ContenderQueue.of(session, name), "held by");
+        return session ->
+                new Acquisition.Queued(ContenderQueue.of(session, name).exclusive(), "held by");
     }
 
     /**
@@ -175,7 +176,7 @@ public final class DistributedLock {
      */
     public CompletableFuture<LockHandle> acquireAsync() {
         return ReleasingFutures.map(
-                new Call().start(WaitLimit.none(), null), Optional::orElseThrow, DistributedLock::release);
+                new Call().start(WaitLimit.none(), null), Optional::orElseThrow, LockHandle::closeAsync);
     }
 
     private static void release(Optional<LockHandle> handle) {
@@ -287,7 +288,7 @@ public final class DistributedLock {
             CompletableFuture<Optional<LockHandle>> acquired = ReleasingFutures.map(
                     acquisition.start(limit),
                     first -> first.map(position -> newHandle(position, holder)),
-                    first -> first.ifPresent(HeadPosition::release));
+                    DistributedLock::release);
             if (sharedSession == null) {
                 acquired.whenComplete((handle, failure) -> {
                     if (failure != null || handle.isEmpty()) {

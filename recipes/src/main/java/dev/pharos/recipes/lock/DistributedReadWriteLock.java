@@ -33,8 +33,7 @@ public final class DistributedReadWriteLock {
         ContenderQueue queue = ContenderQueue.of(session, name);
         Acquisition read = new Acquisition.Queued(
                 queue.waitingFor("write").writing(readPrefix), "a writer holds it or waits for it:");
-        Acquisition write =
-                new Acquisition.Queued(queue.waitingFor("read", "write").writing(writePrefix, readPrefix), "held by");
+        Acquisition write = new Acquisition.Queued(queue.exclusive().writing(writePrefix, readPrefix), "held by");
         readLock = new DistributedLock(session, name, Type.READ, same -> read);
         writeLock = new DistributedLock(session, name, Type.WRITE, same -> write);
     }

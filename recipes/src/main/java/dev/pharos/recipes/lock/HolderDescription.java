@@ -39,11 +39,13 @@ final class HolderDescription {
         KeyValue first = contenders.get(0);
         long others =
                 contenders.stream().map(HolderDescription::name).distinct().count() - 1;
-        String details = (first.value().isEmpty() ? "" : " (" + first.value().toUtf8() + ")")
-                + (others == 0 ? "" : ", with " + others + " more in the queue");
+        String key = first.key().toUtf8();
+        String details =
+                (key.matches(".*/(read|write)/[^/]*") ? " with the key " + key + ", as a reader or writer" : "")
+                        + (first.value().isEmpty() ? "" : " (" + first.value().toUtf8() + ")")
+                        + (others == 0 ? "" : ", with " + others + " more in the queue");
         if (first.lease() == 0) {
-            return "the key " + first.key() + details + "; if it is not needed, delete it with: etcdctl del "
-                    + first.key().toUtf8();
+            return "the key " + first.key() + details + "; if it is not needed, delete it with: etcdctl del " + key;
         } else if (own.hasLease(first.lease())) {
             return "another caller that uses the same session" + details;
         }

@@ -68,7 +68,7 @@ public final class ReentrantDistributedLock implements Lock {
 
     /**
      * Waits for the lock without a timeout. An interruption doesn't end the wait; the thread keeps its interrupt
-     * status.
+     * status. If the cluster doesn't answer, the call fails after about one TTL of the session.
      *
      * @throws IllegalStateException if this thread would wait for itself, as a reader that wants to write does
      */
@@ -158,9 +158,17 @@ public final class ReentrantDistributedLock implements Lock {
             HOLDS.get().remove(key);
             hold.handle.close();
         } else if (wasHeld && !isShared && hold.exclusive == 0) {
-            hold.handle = Futures.awaitUninterruptibly(hold.handle.downgrade());
+            downgrade(hold);
         }
         if (!wasHeld) {
+            throw lostException();
+        }
+    }
+
+    private void downgrade(Hold hold) {
+        try {
+            hold.handle = Futures.awaitUninterruptibly(hold.handle.downgrade());
+        } catch (SessionLostException lost) {
             throw lostException();
         }
     }

@@ -3,12 +3,15 @@ package dev.pharos.recipes.session;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.wire.value.Bytes;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Tells this program's writes of one key from those of others, by their leases: the response to a write may be lost,
@@ -46,41 +49,39 @@ final class OwnWriteTracker {
         return key;
     }
 
-    /** Writes the key, unless somebody else owns it. The branches are nested, so that a fence covers them all. */
-    Txn put(Bytes value, long lease) {
+    /** Writes the key, unless somebody else owns it. */
+    Function<Compare[], Txn> put(Bytes value, long lease) {
         leases.add(lease);
         Put put = Put.of(key, value).withLease(lease);
         if (takesOver && writtenAt == 0) {
-            return Txn.of(put);
+            return fence -> Txn.of(put);
         }
-        Txn branches = Txn.when();
-        for (long earlier : leases) {
-            branches = boundTo(earlier).then(put).otherwise(branches);
-        }
-        return Txn.of(Txn.when(Compare.absent(key)).then(put).otherwise(branches));
+        List<Long> own = List.copyOf(leases);
+        return fence -> Txn.when(Compare.absent(key)).then(put).otherwise(ifBoundTo(own, fence, put));
     }
 
     /** Deletes the key if this program owns it. */
-    Txn delete() {
-        Txn branches = Txn.when();
-        for (long earlier : leases) {
-            branches = boundTo(earlier).then(Delete.key(key)).otherwise(branches);
-        }
-        return Txn.of(branches);
+    Function<Compare[], Txn> delete() {
+        List<Long> own = List.copyOf(leases);
+        return fence -> ifBoundTo(own, fence, Delete.key(key));
     }
 
-    private Txn boundTo(long lease) {
-        return Txn.when(Compare.lease(key, Operator.EQUAL, lease));
+    private Txn ifBoundTo(List<Long> own, Compare[] fence, Operation write) {
+        Txn branches = Txn.when();
+        for (long lease : own) {
+            branches = Txn.when(Compare.lease(key, Operator.EQUAL, lease))
+                    .and(fence)
+                    .then(write)
+                    .otherwise(branches);
+        }
+        return branches;
     }
 
     /**
      * Whether the transaction wrote the key, in whichever of its branches. The last branch is empty and writes nothing.
      */
     static boolean hasWritten(TxnResult result) {
-        if (!(result.results().get(0) instanceof TxnResult nested)) {
-            return true;
-        }
-        TxnResult branch = nested;
+        TxnResult branch = result;
         while (!branch.succeeded()) {
             branch = branch.txn(0);
         }

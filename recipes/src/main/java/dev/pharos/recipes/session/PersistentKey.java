@@ -2,6 +2,7 @@ package dev.pharos.recipes.session;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
@@ -29,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +40,9 @@ import org.jspecify.annotations.Nullable;
  * value. It is written again after a lost lease was replaced, and after somebody deleted it. A key that somebody else
  * owns is never overwritten. After {@link #close}, no request that the network has delayed brings the key back.
  *
- * <p><b>Limits.</b> With {@link Session#open}, the key is gone for good when the lease is lost.
+ * <p><b>Limits.</b> With {@link Session#open}, the key is gone for good when the lease is lost. If the user may not
+ * write {@code pharos/fence/}, a lost response ends the lease, and a delayed request can bring the key back until that
+ * lease has expired.
  *
  * <p>Thread-safe. One write is in flight at a time.
  */
@@ -302,7 +306,7 @@ public final class PersistentKey implements AutoCloseable {
         }
     }
 
-    private void commit(KeepAliveLease current, Txn txn, Consumer<TxnResult> then) {
+    private void commit(KeepAliveLease current, Function<Compare[], Txn> txn, Consumer<TxnResult> then) {
         writing = true;
         client.dispatcher().dispatch(fence.send(current.id(), txn)).whenComplete((result, failure) -> {
             synchronized (this) {

@@ -354,7 +354,6 @@ public final class Session implements AutoCloseable {
                 return;
             }
             held = granted;
-            fences.forgetPermissions();
             waitingForLease = lease;
             waitingForRequest = request;
             requestFailure = null;

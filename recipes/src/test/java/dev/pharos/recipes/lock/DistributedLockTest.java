@@ -224,6 +224,24 @@ final class DistributedLockTest extends SharedServerTestBase {
     }
 
     @Test
+    void an_interruption_that_races_with_the_grant_leaves_nothing_held() throws InterruptedException {
+        Thread test = Thread.currentThread();
+        for (int round = 0; round < 200; round++) {
+            CompletableFuture<?> interruption =
+                    client.kv().async().put("any", "").thenRun(test::interrupt);
+            try {
+                lock.acquire(LONG).close();
+            } catch (InterruptedException expected) {
+                // Either outcome is correct.
+            }
+            interruption.join();
+            boolean unused = Thread.interrupted();
+        }
+        lock.acquireAsync().join();
+        assertThat(lock.tryAcquire(SHORT)).isEmpty();
+    }
+
+    @Test
     void a_cancelled_future_leaves_no_key() throws InterruptedException {
         try (LockHandle first = lock.acquire(LONG)) {
             CompletableFuture<LockHandle> second = lock.acquireAsync();
@@ -266,11 +284,13 @@ final class DistributedLockTest extends SharedServerTestBase {
 
         CompletableFuture<LockHandle> waiter = lock.acquireAsync();
         keys.awaitCount(4);
-        assertThat(DistributedReadWriteLock.of(session, "lock").writeLock().tryAcquire(SHORT))
-                .isPresent();
+        assertThat(DistributedReadWriteLock.of(session, "lock").writeLock().tryAcquire())
+                .isEmpty();
         assertThat(waiter).isNotDone();
         holder.close();
         waiter.join().close();
+        DistributedReadWriteLock.of(session, "lock").writeLock().acquireAsync().join();
+        assertThatThrownBy(() -> lock.acquire(SHORT)).hasMessageContaining("as a reader or writer");
         assertThat(List.of(older, newer)).allMatch(LockHandle::isHeld);
     }
 

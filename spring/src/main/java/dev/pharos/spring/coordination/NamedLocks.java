@@ -64,7 +64,8 @@ public final class NamedLocks implements AutoCloseable {
 
     /**
      * Keeps a lock that this thread holds from being acquired for this long, even if this application stops. A key with
-     * a lease of its own waits in the lock's queue, and so becomes the next holder.
+     * a lease of its own waits in the lock's queue, and so becomes the next holder. Only callers that were waiting
+     * before it still get their turn.
      */
     void holdAtLeast(String name, Duration time) {
         Instant end = Instant.now().plus(time);

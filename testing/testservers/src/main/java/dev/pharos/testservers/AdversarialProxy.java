@@ -1,6 +1,9 @@
 package dev.pharos.testservers;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.pharos.wire.proto.etcdserverpb.RequestOp;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.Answer;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.Call;
@@ -164,6 +167,15 @@ public final class AdversarialProxy implements AutoCloseable {
         }
     }
 
+    private static boolean isReadOnly(String method, ByteString request) {
+        try {
+            return method.endsWith("/Txn")
+                    && TxnRequest.parseFrom(request).getSuccessList().stream().allMatch(RequestOp::hasRequestRange);
+        } catch (InvalidProtocolBufferException malformed) {
+            return false;
+        }
+    }
+
     private static boolean isTarget(String method) {
         return WRITES.contains(method) || OTHER_TARGETS.contains(method);
     }
@@ -176,7 +188,7 @@ public final class AdversarialProxy implements AutoCloseable {
             deliverUntil(++now);
         }
         int draw = random == null ? -1 : random.nextInt(10);
-        if (holdsNextWrite && WRITES.contains(method)) {
+        if (holdsNextWrite && WRITES.contains(method) && !isReadOnly(method, request)) {
             holdsNextWrite = false;
             held.add(new HeldRequest(NEVER, delivery));
         } else if (random != null && draw < 2) {

@@ -4,8 +4,9 @@ import dev.pharos.wire.value.Bytes;
 import java.util.List;
 
 /**
- * Defines which keys are contenders in the queue of a lock or an election: {@code NAME/ID}, or, if there are parts,
- * {@code NAME/PART/ID}. An ID has no slash, so the keys of {@code orders/42} are not contenders for {@code orders}.
+ * Defines which keys are contenders in the queue of a lock or an election: {@code NAME/PART/ID} for each of its
+ * parts, or {@code NAME/ID} for the empty part. An ID has no slash, so the keys of {@code orders/42} are not contenders
+ * for {@code orders}.
  */
 public record QueueMembership(Bytes name, List<Bytes> parts) {
     private static final Bytes SLASH = Bytes.fromUtf8("/");
@@ -21,6 +22,8 @@ public record QueueMembership(Bytes name, List<Bytes> parts) {
         while (key.byteAt(lastSlash) != '/') {
             lastSlash--;
         }
-        return lastSlash == name.length() ? parts.isEmpty() : parts.contains(key.slice(name.length() + 1, lastSlash));
+        return lastSlash == name.length()
+                ? parts.contains(Bytes.EMPTY)
+                : lastSlash > name.length() + 1 && parts.contains(key.slice(name.length() + 1, lastSlash));
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.wire.registry;
 
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.util.Optional;
 
@@ -21,6 +22,7 @@ import java.util.Optional;
 public record DiscoveryKeys(String folder) {
     private static final DiscoveryKeys DEFAULT = new DiscoveryKeys("discovery");
 
+    private static final String FENCES = ".fence/";
     private static final String SETTINGS = "settings";
 
     /** The default settings. */
@@ -77,11 +79,23 @@ public record DiscoveryKeys(String folder) {
     }
 
     /**
-     * Returns where a user who may only write this service's instances stores its fence keys. They are not instances,
-     * because they have a further slash.
+     * Returns where a user who may write only a prefix of instances or of acknowledgements stores its fence keys.
+     *
+     * @hidden
      */
-    public String fencePrefix(String service) {
-        return typePrefix(service, KeyType.INSTANCE) + ".fence/";
+    @Internal
+    public static String fencePrefix(String grantedPrefix) {
+        return grantedPrefix + FENCES;
+    }
+
+    /**
+     * Returns whether a key among instances or acknowledgements is a fence key. Their IDs have no slash.
+     *
+     * @hidden
+     */
+    @Internal
+    public static boolean isFenceKey(String grantedPrefix, Bytes key) {
+        return key.startsWith(Bytes.fromUtf8(fencePrefix(grantedPrefix)));
     }
 
     /** Returns the key of a service's settings. */

@@ -47,7 +47,9 @@ public final class RegistryReader {
     }
 
     public FollowerSummary followers(String service) {
-        List<ConsumerAck> all = kv.get(Get.prefix(keys.consumerAckPrefix(service))).keyValues().stream()
+        String prefix = keys.consumerAckPrefix(service);
+        List<ConsumerAck> all = kv.get(Get.prefix(prefix)).keyValues().stream()
+                .filter(pair -> !DiscoveryKeys.isFenceKey(prefix, pair.key()))
                 .map(pair -> ConsumerAck.parse(pair.value().toUtf8()))
                 .toList();
         return new FollowerSummary(

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -33,6 +34,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ContenderQueue {
     /** A process may have several contenders with the same lease; the number keeps their keys apart. */
     private static final AtomicLong LAST_NUMBER = new AtomicLong();
+
+    private static final List<Bytes> DIRECT_KEYS = List.of(Bytes.EMPTY);
+    private static final List<Bytes> LOCK_KEYS = List.of(Bytes.EMPTY, Bytes.fromUtf8("read"), Bytes.fromUtf8("write"));
 
     private final Session session;
     private final QueueMembership membership;
@@ -62,7 +66,7 @@ public final class ContenderQueue {
         String besideQueue = name + ".fence/";
         return new ContenderQueue(
                 session,
-                new QueueMembership(Bytes.fromUtf8(name), List.of()),
+                new QueueMembership(Bytes.fromUtf8(name), DIRECT_KEYS),
                 List.of(name + "/"),
                 List.of(WriteFence.SHARED_PREFIX, besideQueue),
                 false);
@@ -74,13 +78,15 @@ public final class ContenderQueue {
     }
 
     /** Returns a queue whose contenders wait for the keys under {@code NAME/PART/}, instead of under {@code NAME/}. */
-    public ContenderQueue waitingFor(String... parts) {
-        QueueMembership others = parts.length == 1
-                ? new QueueMembership(prefix().concat(Bytes.fromUtf8(parts[0])), List.of())
-                : new QueueMembership(
-                        membership.name(),
-                        List.of(parts).stream().map(Bytes::fromUtf8).toList());
+    public ContenderQueue waitingFor(String part) {
+        QueueMembership others = new QueueMembership(prefix().concat(Bytes.fromUtf8(part)), DIRECT_KEYS);
         return new ContenderQueue(session, others, keyPrefixes, fencePrefixes, isAdvisory);
+    }
+
+    /** Returns a queue whose contenders also wait for the readers and writers of the lock with the same name. */
+    public ContenderQueue exclusive() {
+        QueueMembership all = new QueueMembership(membership.name(), LOCK_KEYS);
+        return new ContenderQueue(session, all, keyPrefixes, fencePrefixes, isAdvisory);
     }
 
     /**
@@ -93,8 +99,7 @@ public final class ContenderQueue {
 
     /** Enters the queue and waits indefinitely; see {@link #enter(String, WaitLimit)}. */
     public CompletableFuture<HeadPosition> enter(String value) {
-        return ReleasingFutures.map(
-                enter(value, WaitLimit.none()), Optional::orElseThrow, first -> first.ifPresent(HeadPosition::release));
+        return ReleasingFutures.map(enter(value, WaitLimit.none()), Optional::orElseThrow, HeadPosition::release);
     }
 
     /**
@@ -110,10 +115,16 @@ public final class ContenderQueue {
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         if (!lease.isDone()) {
             result.whenComplete((position, failure) -> lease.cancel(false));
-            limit.whenReached(() -> session.tryLeaseAsync().exceptionally(failure -> {
+            Runnable stopWaiting = () -> session.tryLeaseAsync().exceptionally(failure -> {
                 lease.completeExceptionally(failure);
                 return null;
-            }));
+            });
+            limit.whenReached(stopWaiting);
+            if (limit.blocksIndefinitely()) {
+                // With a lease, an outage would also end the wait after one TTL.
+                CompletableFuture.delayedExecutor(session.ttl().toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                        .execute(stopWaiting);
+            }
         }
         lease.whenComplete((granted, failure) -> {
             if (failure != null) {

@@ -20,13 +20,16 @@ public final class ReleasingFutures {
      * @param release releases a result that comes after the new future is done
      */
     public static <S, T> CompletableFuture<T> map(
-            CompletableFuture<S> future, Function<? super S, ? extends T> mapper, Consumer<? super S> release) {
+            CompletableFuture<S> future, Function<? super S, ? extends T> mapper, Consumer<? super T> release) {
         CompletableFuture<T> mapped = new CompletableFuture<>();
         future.whenComplete((value, failure) -> {
             if (failure != null) {
                 mapped.completeExceptionally(SessionLostException.causeOf(failure));
-            } else if (!mapped.complete(mapper.apply(value))) {
-                release.accept(value);
+                return;
+            }
+            T result = mapper.apply(value);
+            if (!mapped.complete(result)) {
+                release.accept(result);
             }
         });
         mapped.whenComplete((ignored, failure) -> future.cancel(false));

@@ -21,22 +21,27 @@ import java.util.function.Function;
 public final class WaitLimit {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
     private final boolean isBlocking;
+    private final long nanos;
 
-    private WaitLimit(boolean isBlocking, boolean isReached) {
+    private WaitLimit(boolean isBlocking, long nanos) {
+        if (isBlocking) {
+            Futures.rejectTransportThread();
+        }
         this.isBlocking = isBlocking;
-        if (isReached) {
+        this.nanos = nanos;
+        if (nanos == 0) {
             reached.complete(null);
         }
     }
 
     /** For an asynchronous operation that waits until it is cancelled. */
     public static WaitLimit none() {
-        return new WaitLimit(false, false);
+        return new WaitLimit(false, Long.MAX_VALUE);
     }
 
     /** For an asynchronous operation that doesn't wait for others. */
     public static WaitLimit zero() {
-        return new WaitLimit(false, true);
+        return new WaitLimit(false, 0);
     }
 
     /**
@@ -52,10 +57,10 @@ public final class WaitLimit {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        WaitLimit limit = new WaitLimit(true, nanos == 0);
+        WaitLimit limit = new WaitLimit(true, nanos);
         CompletableFuture<T> result = start.apply(limit);
         try {
-            limit.reachAfter(nanos, result);
+            limit.awaitUntilReached(result);
             return Futures.awaitInterruptibly(result);
         } catch (InterruptedException interruption) {
             result.cancel(false);
@@ -66,7 +71,7 @@ public final class WaitLimit {
         }
     }
 
-    private void reachAfter(long nanos, CompletableFuture<?> result) throws InterruptedException {
+    private void awaitUntilReached(CompletableFuture<?> result) throws InterruptedException {
         try {
             result.get(nanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException timedOutOrFailed) {
@@ -77,7 +82,7 @@ public final class WaitLimit {
     /** Starts an operation that waits for others either indefinitely or not at all, and ignores interruptions. */
     public static <T> T awaitUninterruptibly(boolean mayWait, Function<WaitLimit, CompletableFuture<T>> start) {
         try {
-            return Futures.awaitUninterruptibly(start.apply(new WaitLimit(true, !mayWait)));
+            return Futures.awaitUninterruptibly(start.apply(new WaitLimit(true, mayWait ? Long.MAX_VALUE : 0)));
         } catch (SessionLostException lost) {
             throw lost.rethrown();
         }
@@ -98,5 +103,9 @@ public final class WaitLimit {
      */
     boolean isBlocking() {
         return isBlocking;
+    }
+
+    boolean blocksIndefinitely() {
+        return isBlocking && nanos == Long.MAX_VALUE;
     }
 }

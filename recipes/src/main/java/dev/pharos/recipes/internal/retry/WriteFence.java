@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
@@ -37,7 +38,10 @@ import java.util.function.LongFunction;
  *
  * <p><b>Permissions.</b> The fence key is stored under the first of the given prefixes that the user may write. If
  * there is none, or if the cluster rejects the key because it is full, the lease itself is the fence: after an unknown
- * outcome the client stops renewing it, so that whatever a late write creates expires.
+ * outcome the client stops renewing it. A late write can then still be applied, but what it creates expires with the
+ * lease.
+ *
+ * <p><b>Limit.</b> Nothing else may delete the fence key, and the store's revisions must not go back.
  *
  * <p>Thread-safe. Futures complete on the network thread. Cancelling one doesn't stop its request.
  */
@@ -53,7 +57,7 @@ public final class WriteFence {
     /** Each rejection means that another response was lost meanwhile, or that another client writes the key. */
     private static final int MAX_REJECTIONS = 32;
 
-    /** What the fences of one session share. It only saves requests: the guarantee doesn't depend on its content. */
+    /** What the fences of one session share. It saves requests. */
     public static final class Context {
         private static final int MAX_PREFIXES = 1024;
 
@@ -74,23 +78,22 @@ public final class WriteFence {
             this.abandonLease = abandonLease;
         }
 
-        /** Forgets which prefixes are writable, so that new permissions are noticed. */
-        public void forgetPermissions() {
-            isWritable.clear();
-        }
-
         private void setWritable(String prefix, boolean value) {
             if (isWritable.size() >= MAX_PREFIXES) {
-                forgetPermissions();
+                isWritable.clear();
             }
             isWritable.put(prefix, value);
         }
     }
 
     /** A request that can be applied as long as its fence key was not modified after its revision. */
-    private record Ticket(Optional<String> key, long lease, long revision) {
+    private record Ticket(Optional<String> prefix, long lease, long revision) {
+        String key() {
+            return prefix.orElseThrow() + (lease == NO_LEASE ? "fence" : "lease-" + Long.toHexString(lease));
+        }
+
         Compare isValid() {
-            return Compare.modRevision(key.orElseThrow(), Operator.LESS, revision + 1);
+            return Compare.modRevision(key(), Operator.LESS, revision + 1);
         }
     }
 
@@ -118,6 +121,15 @@ public final class WriteFence {
      * @param txn its else branch must only read, because a late request executes that branch
      */
     public CompletableFuture<TxnResult> send(long lease, Txn txn) {
+        return send(lease, conditions -> txn);
+    }
+
+    /**
+     * Like {@link #send(long, Txn)}, for a transaction whose else branch writes.
+     *
+     * @param txn is given the conditions that it must add to each writing transaction in its else branch
+     */
+    public CompletableFuture<TxnResult> send(long lease, Function<Compare[], Txn> txn) {
         return settle().thenCompose(settled -> send(lease, txn, 0, 0));
     }
 
@@ -134,17 +146,17 @@ public final class WriteFence {
     }
 
     private Ticket newTicket(String prefix, long lease) {
-        String key = prefix + (lease == NO_LEASE ? "fence" : "lease-" + Long.toHexString(lease));
-        return new Ticket(Optional.of(key), lease, context.revision.get());
+        return new Ticket(Optional.of(prefix), lease, context.revision.get());
     }
 
     /** @param choice the index of the first prefix that the user may be allowed to write */
-    private CompletableFuture<TxnResult> send(long lease, Txn txn, int choice, int rejections) {
+    private CompletableFuture<TxnResult> send(long lease, Function<Compare[], Txn> txn, int choice, int rejections) {
         if (choice == prefixes.size()) {
-            return commit(new Ticket(Optional.empty(), lease, 0), txn).thenApply(result -> {
-                rememberChoice(choice);
-                return result;
-            });
+            return commit(new Ticket(Optional.empty(), lease, 0), txn.apply(new Compare[0]))
+                    .thenApply(result -> {
+                        rememberChoice(choice);
+                        return result;
+                    });
         }
         Boolean isWritable = context.isWritable.get(prefixes.get(choice));
         if (Boolean.FALSE.equals(isWritable)) {
@@ -152,7 +164,7 @@ public final class WriteFence {
         }
         Ticket ticket = newTicket(prefixes.get(choice), lease);
         boolean isFirstUse = isWritable == null;
-        return commit(ticket, fenced(txn, ticket, isFirstUse))
+        return commit(ticket, fenced(txn.apply(new Compare[] {ticket.isValid()}), ticket, isFirstUse))
                 .handle((result, failure) -> {
                     if (failure != null) {
                         return lease != NO_LEASE && is(failure, EtcdError.PERMISSION_DENIED)
@@ -175,7 +187,7 @@ public final class WriteFence {
      * never executed lets the server check the permission now, and not when the key is needed.
      */
     private static Txn fenced(Txn txn, Ticket ticket, boolean isFirstUse) {
-        String key = ticket.key().orElseThrow();
+        String key = ticket.key();
         Txn fenced = txn.and(ticket.isValid());
         if (isFirstUse) {
             fenced = fenced.otherwise(
@@ -210,7 +222,7 @@ public final class WriteFence {
     private static CallFailedException keptChanging(Ticket ticket) {
         return CallFailedException.of(
                 Status.ABORTED.withDescription(
-                        "the fence key " + ticket.key().orElseThrow() + " was modified before each attempt to write"),
+                        "the fence key " + ticket.key() + " was modified before each attempt to write"),
                 Outcome.NOT_APPLIED);
     }
 
@@ -251,10 +263,12 @@ public final class WriteFence {
     }
 
     private CompletableFuture<?> invalidate(Ticket ticket) {
-        if (ticket.key().isEmpty()) {
+        if (ticket.prefix().isEmpty()) {
+            // The operator may have granted a prefix by the time of the next write.
+            context.isWritable.clear();
             return abandon(ticket, "this user may write none of the prefixes " + prefixes + "; grant one of them");
         }
-        Put put = Put.of(ticket.key().get(), "");
+        Put put = Put.of(ticket.key(), "");
         Txn advance = Txn.when(ticket.isValid()).then(ticket.lease() == NO_LEASE ? put : put.withLease(ticket.lease()));
         return context.client
                 .kv()
@@ -264,6 +278,9 @@ public final class WriteFence {
                 .exceptionallyCompose(failure -> {
                     if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
                         return CompletableFuture.completedFuture(null);
+                    } else if (is(failure, EtcdError.PERMISSION_DENIED) && ticket.lease() != NO_LEASE) {
+                        // The permission was revoked, or this is an old etcd, which doesn't check nested operations.
+                        context.setWritable(ticket.prefix().get(), false);
                     }
                     return ticket.lease() != NO_LEASE
                                     && CompletionCause.of(failure) instanceof CallFailedException call

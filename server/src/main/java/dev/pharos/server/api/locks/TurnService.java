@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /** The service {@code pharospb.Turns}. It spares the next holder of a lock a watch and a read of its own. */
 public final class TurnService extends TurnsGrpc.TurnsImplBase {
-    private static final int MAX_PARTS = 2;
+    private static final int MAX_PARTS = 3;
 
     private final Supplier<LocalKvClient> clientFactory;
 
@@ -47,7 +47,7 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                 request.getPartsList().stream().map(Bytes::fromByteString).toList());
         Contender own = new Contender(
                 KeyRange.prefix(queue.prefix()),
-                queue::contains,
+                key -> queue.parts().isEmpty() || queue.contains(key),
                 Bytes.fromByteString(request.getKey()),
                 request.getCreateRevision());
         CompletableFuture<ResponseHeader> turn = clientFactory.get().awaitTurn(own, Freshness.SERIALIZABLE);

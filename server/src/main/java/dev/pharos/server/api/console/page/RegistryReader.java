@@ -99,7 +99,9 @@ final class RegistryReader {
     }
 
     boolean hasInstances(String service) {
-        return keys.count(rangeOf(service, KeyType.INSTANCE)).orElse(1) > 0;
+        String fences = DiscoveryKeys.fencePrefix(layout.typePrefix(service, KeyType.INSTANCE));
+        return keys.count(rangeOf(service, KeyType.INSTANCE)).orElse(Long.MAX_VALUE)
+                > keys.count(KeyRange.prefix(Bytes.fromUtf8(fences))).orElse(0);
     }
 
     Bytes settingsKey(String service) {
