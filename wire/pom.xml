@@ -51,7 +51,7 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Only for ClientTls. -->
+    <!-- Only for ClientTls and FairReadHandler. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>

@@ -29,6 +29,7 @@ import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayInputStream;
 import java.net.SocketAddress;
@@ -46,9 +47,9 @@ final class CallLimits implements ServerInterceptor {
     private static final long MIN_BYTES = 96 << 20;
 
     private static final int CONNECTION_BYTES = 10 * 1024;
+    private static final int WAITING_CALL_BYTES = 4 * 1024;
     private static final int FRAME_OVERHEAD_BYTES = 256;
     private static final int MAX_OPERATIONS = 10_000;
-    private static final int MAX_WAITING_CALLS = 128;
 
     /** What a client may leave unread besides responses, which have flow control: refusals and acknowledgements. */
     private static final int MAX_UNREAD_BYTES = 4 << 20;
@@ -77,32 +78,16 @@ final class CallLimits implements ServerInterceptor {
             return;
         }
         Account frames = budgets.calls().open(own.tenant(), client);
+        Account waitingCalls = connectionMemory.open(own.tenant(), client);
         connections.put(client, connection);
         connection.closeFuture().addListener(closed -> {
             connections.remove(client, connection);
             own.close();
             frames.close();
+            waitingCalls.close();
         });
-        grpc.decoder().frameListener(new FrameCharger(grpc, frames));
+        grpc.decoder().frameListener(new FrameCharger(grpc, frames, waitingCalls));
         grpc.connection().addListener(new Http2ConnectionAdapter() {
-            private int waitingCalls;
-
-            /**
-             * A call is charged when its task runs, and the loop can read calls much faster than it runs those tasks.
-             * The connection is therefore not read while many of its calls are waiting.
-             */
-            @Override
-            public void onStreamActive(Http2Stream stream) {
-                if (++waitingCalls == MAX_WAITING_CALLS) {
-                    connection.config().setAutoRead(false);
-                }
-                loop.execute(() -> {
-                    if (--waitingCalls == 0) {
-                        connection.config().setAutoRead(true);
-                    }
-                });
-            }
-
             /** gRPC would keep the stream of an ended call for as long as the client likes (RFC 9113, 8.1). */
             @Override
             public void onStreamHalfClosed(Http2Stream stream) {
@@ -140,10 +125,37 @@ final class CallLimits implements ServerInterceptor {
     /** Gives gRPC a copy of each frame, which is charged until gRPC has read its message. */
     private static final class FrameCharger extends Http2FrameListenerDecorator {
         private final Account frames;
+        private final Account waitingCalls;
 
-        FrameCharger(GrpcHttp2ConnectionHandler grpc, Account frames) {
+        FrameCharger(GrpcHttp2ConnectionHandler grpc, Account frames, Account waitingCalls) {
             super(grpc.decoder().frameListener());
             this.frames = frames;
+            this.waitingCalls = waitingCalls;
+        }
+
+        /**
+         * A call is admitted by a task of the event loop, which can read calls much faster than it runs their tasks. So
+         * each call is charged until its task has run.
+         */
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext ctx,
+                int streamId,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean endOfStream)
+                throws Http2Exception {
+            if (!waitingCalls.tryCharge(WAITING_CALL_BYTES)) {
+                throw Http2Exception.streamError(streamId, Http2Error.REFUSED_STREAM, "too many new calls");
+            }
+            try {
+                super.onHeadersRead(ctx, streamId, headers, dependency, weight, exclusive, padding, endOfStream);
+            } finally {
+                ctx.executor().execute(() -> waitingCalls.release(WAITING_CALL_BYTES));
+            }
         }
 
         @Override

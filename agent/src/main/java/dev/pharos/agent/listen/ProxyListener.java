@@ -1,6 +1,8 @@
 package dev.pharos.agent.listen;
 
 import dev.pharos.client.internal.program.HttpService;
+import dev.pharos.wire.internal.budget.FairReadHandler;
+import dev.pharos.wire.internal.budget.FairReadHandler.FloodThrottle;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -59,7 +61,8 @@ public final class ProxyListener implements AutoCloseable {
         CallLimits limits = new CallLimits(options.maxRequestBytes(), loop);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         options.address(),
-                        InternalNettyServerCredentials.create(new Negotiator(options.tls(), pages, limits)))
+                        InternalNettyServerCredentials.create(
+                                new Negotiator(options.tls(), pages, limits, new FloodThrottle(System.nanoTime()))))
                 .channelType(NioServerSocketChannel.class)
                 .bossEventLoopGroup(loop)
                 .workerEventLoopGroup(loop)
@@ -100,7 +103,8 @@ public final class ProxyListener implements AutoCloseable {
         server.shutdownNow();
     }
 
-    private record Negotiator(Optional<ProxyTls> tls, HttpService.Handler pages, CallLimits limits)
+    private record Negotiator(
+            Optional<ProxyTls> tls, HttpService.Handler pages, CallLimits limits, FloodThrottle floods)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -149,11 +153,10 @@ public final class ProxyListener implements AutoCloseable {
                 return;
             }
             if (in.getMedium(in.readerIndex()) == PRI) {
+                ChannelHandler http2 =
+                        InternalProtocolNegotiators.serverPlaintext().newHandler(grpc);
                 ctx.pipeline()
-                        .addAfter(
-                                ctx.name(),
-                                null,
-                                InternalProtocolNegotiators.serverPlaintext().newHandler(grpc));
+                        .addAfter(ctx.name(), null, new FairReadHandler(http2, negotiator.floods(), System::nanoTime));
                 ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
             } else {
                 InternalWriteBufferingAndExceptionHandlerUtils.writeBufferingAndRemove(ctx.channel());

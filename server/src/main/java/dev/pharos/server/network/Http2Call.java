@@ -4,6 +4,7 @@ import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FairReadHandler;
 import dev.pharos.wire.internal.budget.Tenant;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;

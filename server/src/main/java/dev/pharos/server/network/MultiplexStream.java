@@ -8,6 +8,7 @@ import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.FairReadHandler;
 import dev.pharos.wire.proto.pharospb.Answer;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.Call;

@@ -45,9 +45,9 @@ enum GrpcAttack implements Attack {
     })),
 
     /** Calls without any message. */
-    SILENT_CALLS(target -> target.clients(2, socket -> {
+    SILENT_CALLS(target -> target.clients(20, socket -> {
         say(socket, new WireBytes().http2());
-        for (int first = 1; first < 200_000; first += 2_000) {
+        for (int first = 1; first < 40_000; first += 2_000) {
             WireBytes calls = new WireBytes();
             for (int stream = first; stream < first + 2_000; stream += 2) {
                 calls.call(stream, "/etcdserverpb.KV/Put");

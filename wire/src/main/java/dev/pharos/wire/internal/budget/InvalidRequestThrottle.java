@@ -1,4 +1,4 @@
-package dev.pharos.server.network.limits;
+package dev.pharos.wire.internal.budget;
 
 import java.util.concurrent.TimeUnit;
 

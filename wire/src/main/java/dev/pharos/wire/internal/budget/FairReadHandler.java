@@ -1,6 +1,5 @@
-package dev.pharos.server.network;
+package dev.pharos.wire.internal.budget;
 
-import dev.pharos.server.network.limits.InvalidRequestThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
@@ -19,8 +18,8 @@ import java.util.function.LongSupplier;
  */
 // A connection that was closed in the meantime needs no next turn.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class FairReadHandler extends ChannelDuplexHandler {
-    static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+public final class FairReadHandler extends ChannelDuplexHandler {
+    public static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MIN_PIECE_BYTES = 1024;
     private static final int MAX_PIECE_BYTES = 1 << 20;
 
@@ -44,13 +43,13 @@ final class FairReadHandler extends ChannelDuplexHandler {
      * connection would multiply with their number. Beyond about 100 connections, each gets a turn per second.
      * Thread-safe.
      */
-    static final class FloodThrottle {
+    public static final class FloodThrottle {
         private static final int PAUSE_FACTOR = 10;
         private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
         private long paidAtNanos;
 
-        FloodThrottle(long nowNanos) {
+        public FloodThrottle(long nowNanos) {
             this.paidAtNanos = nowNanos;
         }
 
@@ -94,7 +93,7 @@ final class FairReadHandler extends ChannelDuplexHandler {
      *
      * @param clock returns nanoseconds
      */
-    FairReadHandler(ChannelHandler next, FloodThrottle floods, LongSupplier clock) {
+    public FairReadHandler(ChannelHandler next, FloodThrottle floods, LongSupplier clock) {
         this.floods = floods;
         this.next = next;
         this.clock = clock;
@@ -102,12 +101,12 @@ final class FairReadHandler extends ChannelDuplexHandler {
     }
 
     /** Counts a request that was refused without being read. */
-    void onInvalidRequest(long bytes) {
+    public void onInvalidRequest(long bytes) {
         throttleNanos = Math.max(throttleNanos, invalidRequests.pauseNanos(bytes, clock.getAsLong()));
     }
 
     /** Counts a frame that causes work without being part of a request. */
-    void onWastedFrame() {
+    public void onWastedFrame() {
         wastedFramesInTurn++;
     }
 

@@ -1,4 +1,4 @@
-package dev.pharos.server.network.limits;
+package dev.pharos.wire.internal.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
