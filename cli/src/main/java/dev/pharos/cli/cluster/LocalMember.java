@@ -36,8 +36,12 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
     private static final int THREADS = 17;
     private static final int START_TIME = 19;
 
-    /** A process that hasn't ended. */
-    record Running(long pid, boolean isFrozen) {}
+    /**
+     * A process that hasn't ended.
+     *
+     * @param isDying whether its first thread has ended, and the others are about to
+     */
+    record Running(long pid, boolean isFrozen, boolean isDying) {}
 
     static boolean isIn(Path folder) {
         return Files.isRegularFile(folder.resolve(SETTINGS));
@@ -164,7 +168,7 @@ record LocalMember(Path folder, boolean isSecure, int clientPort, int peerPort) 
             long pid = Long.parseLong(known[0]);
             return stat(pid)
                     .filter(fields -> known.length == 2 && fields[START_TIME].equals(known[1]) && !hasEnded(fields))
-                    .map(fields -> new Running(pid, fields[STATE].equals("T")));
+                    .map(fields -> new Running(pid, fields[STATE].equals("T"), fields[STATE].equals("Z")));
         } catch (IOException | NumberFormatException neverStarted) {
             return Optional.empty();
         }

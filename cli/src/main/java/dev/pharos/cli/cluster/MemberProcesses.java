@@ -44,6 +44,9 @@ final class MemberProcesses {
         flags.addAll(List.of(ownFlags));
         List<LocalMember> started = new ArrayList<>();
         for (LocalMember member : members) {
+            ClusterCalls.await(
+                    END_TIMEOUT,
+                    () -> member.process().filter(LocalMember.Running::isDying).isEmpty());
             Optional<LocalMember.Running> process = member.process();
             if (process.isEmpty()) {
                 member.launch(environment, flags);
