@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link MemberConnection} over a gRPC channel to one endpoint. Thread-safe. */
 final class GrpcConnection implements MemberConnection {
+    /** A process that makes so few calls, as for one lock with its lease, saves the cost of opening the stream. */
+    private static final int CALLS_WITHOUT_STREAM = 4;
+
     private static final long DIAGNOSIS_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long LONG_AGO_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final String NO_ANSWER = "no answer";
@@ -49,9 +52,9 @@ final class GrpcConnection implements MemberConnection {
         return channel;
     }
 
-    /** Returns the stream for calls with this token, if there is one. A program with only one call opens none. */
+    /** Returns the stream for calls with this token, if there is one. */
     synchronized @Nullable Multiplexer multiplexer(AuthToken token, Supplier<Multiplexer> factory) {
-        if (multiplexer == null ? ++calls > 1 : multiplexer.needsReplacement(token)) {
+        if (multiplexer == null ? ++calls > CALLS_WITHOUT_STREAM : multiplexer.needsReplacement(token)) {
             retireMultiplexer();
             multiplexer = factory.get();
             multiplexer.start();
