@@ -29,10 +29,12 @@
       <groupId>dev.pharos</groupId>
       <artifactId>pharos-recipes</artifactId>
     </dependency>
+    <!-- The application has ShedLock already, and keeps its version. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-core</artifactId>
       <version>${shedlock.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

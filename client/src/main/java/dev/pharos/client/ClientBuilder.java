@@ -60,6 +60,10 @@ public final class ClientBuilder {
         for (String list : addresses) {
             // The path of a socket may contain commas.
             for (String address : list.split(list.startsWith("unix") ? ",(?=\\s*unixs?:)" : ",", -1)) {
+                if (address.isBlank() && list.contains(",")) {
+                    throw new IllegalArgumentException(
+                            "a list of endpoints has an empty entry; remove the extra comma");
+                }
                 endpoints.add(Endpoint.parse(address.strip()));
             }
         }

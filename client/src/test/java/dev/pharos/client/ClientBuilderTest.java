@@ -25,7 +25,7 @@ final class ClientBuilderTest {
                     .map(Object::toString)
                     .containsExactlyInAnyOrder("a:1", "http://b:2", "c:3", "unix:///run/a,b");
         }
-        isRefused(() -> Client.connect("a:1,"), "host:port");
+        isRefused(() -> Client.connect("a:1,"), "extra comma");
     }
 
     @Test

@@ -22,7 +22,7 @@ class WireArchitectureTest {
             .allow("proto.v3electionpb", "proto.etcdserverpb", "proto.mvccpb")
             .allow(PackageMap.ENTRANCE)
             .allow("value")
-            .allow("error")
+            .allow("error", PackageMap.ENTRANCE)
             .allow("internal.*", "error", "value", "proto.mvccpb", "proto.etcdserverpb")
             .allow("registry", "value", "internal.*", PackageMap.ENTRANCE);
 

@@ -168,8 +168,8 @@ public final class KeepAliveLease implements AutoCloseable {
      * @hidden
      */
     @Internal
-    public void abandon() {
-        markLost(LeaseLossReason.ABANDONED);
+    public void reportLoss(LeaseLossReason reason) {
+        markLost(reason);
         renewalService.refresh(this);
     }
 

@@ -234,7 +234,8 @@ public final class DistributedLock {
     /** One attempt to acquire the lock, made by the thread that creates this object. */
     final class Call {
         /** Null if holding the lock doesn't keep a thread from acquiring it again. */
-        private final @Nullable List<?> owner = type == Type.PERMITS ? null : identity.keyFor(Thread.currentThread());
+        private final @Nullable List<?> owner =
+                type == Type.PERMITS ? null : List.of(Thread.currentThread(), identity.client(), identity.name());
 
         private @Nullable Acquisition acquisition;
 
@@ -244,7 +245,7 @@ public final class DistributedLock {
                 return reenter();
             }
             try {
-                return WaitLimit.await(timeout, limit -> start(limit, owner), DistributedLock::release);
+                return register(WaitLimit.await(timeout, limit -> start(limit, owner), DistributedLock::release));
             } catch (CallFailedException failure) {
                 throw failure.withContext(notAcquiredWithin(timeout));
             } catch (SessionLostException lost) {
@@ -257,12 +258,20 @@ public final class DistributedLock {
                 return reenter();
             }
             try {
-                return WaitLimit.awaitUninterruptibly(mayWait, limit -> start(limit, owner));
+                return register(WaitLimit.awaitUninterruptibly(mayWait, limit -> start(limit, owner)));
             } catch (CallFailedException failure) {
                 throw failure.withContext(description() + " was not acquired");
             } catch (SessionLostException lost) {
                 throw lost.withContext(description() + " was not acquired");
             }
+        }
+
+        /** Only a handle that has reached the thread counts as held by it. */
+        private Optional<LockHandle> register(Optional<LockHandle> acquired) {
+            if (owner != null && acquired.isPresent()) {
+                HeldLocks.add(owner, acquired.get().position());
+            }
+            return acquired;
         }
 
         private boolean isHeldByThisThread() {
@@ -310,9 +319,6 @@ public final class DistributedLock {
                                         position.session().close())
                         : position.releaseAndWake();
             });
-            if (holder != null) {
-                HeldLocks.add(holder, position);
-            }
             newest = handle;
             return handle;
         }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * The locks that threads of this process have acquired with blocking calls. It detects a thread that would wait for a
- * lock that it holds itself. An owner is the {@linkplain DistributedLock.Identity#keyFor key} of a lock for a thread.
+ * lock that it holds itself. An owner is a list of the thread, the client and the name of the lock.
  * Thread-safe.
  */
 // The futures of the last callbacks in a chain are ignored.

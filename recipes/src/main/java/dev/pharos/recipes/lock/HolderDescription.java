@@ -4,7 +4,8 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.session.Session;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.util.List;
 
 /**
@@ -24,10 +25,16 @@ final class HolderDescription {
         long second = System.currentTimeMillis() / 1000;
         Text known = latest;
         if (known.second() != second) {
-            known = new Text(second, PROCESS + " since " + Instant.ofEpochSecond(second));
+            known = new Text(second, PROCESS + " since " + format(second));
             latest = known;
         }
         return known.text();
+    }
+
+    /** Like {@code Instant.toString}, whose formatter takes long to initialize. */
+    private static String format(long second) {
+        LocalDateTime time = LocalDateTime.ofEpochSecond(second, 0, ZoneOffset.UTC);
+        return time + (time.getSecond() == 0 ? ":00Z" : "Z");
     }
 
     /**

@@ -69,6 +69,10 @@ public final class LockHandle implements AutoCloseable {
         return new LockHandle(position, otherKey, safetyMargin, release);
     }
 
+    HeadPosition position() {
+        return position;
+    }
+
     String key() {
         return key;
     }

@@ -157,6 +157,7 @@ public final class ReentrantDistributedLock implements Lock {
         if (hold.exclusive == 0 && hold.shared == 0) {
             HOLDS.get().remove(key);
             hold.handle.close();
+            wasHeld &= !hold.handle.position().wasTakenAway();
         } else if (wasHeld && !isShared && hold.exclusive == 0) {
             downgrade(hold);
         }

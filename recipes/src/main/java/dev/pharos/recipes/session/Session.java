@@ -83,7 +83,7 @@ public final class Session implements AutoCloseable {
         this.ttl = ttl;
         this.onLoss = onLoss;
         this.callbacks = client.dispatcher().serialExecutor();
-        this.fences = new WriteFence.Context(client, 0, this::abandon);
+        this.fences = new WriteFence.Context(client, 0, this::reportLoss);
     }
 
     /**
@@ -193,10 +193,15 @@ public final class Session implements AutoCloseable {
         return new WriteFence(fences, prefixes);
     }
 
-    private synchronized void abandon(long id) {
-        isUnsafeToResume = true;
-        if (held != null && held.id() == id) {
-            held.abandon();
+    /** A write may learn of a loss seconds before the next renewal would. */
+    private void reportLoss(long id, LeaseLossReason reason) {
+        if (reason == LeaseLossReason.ABANDONED) {
+            isUnsafeToResume = true;
+        }
+        KeepAliveLease current = current();
+        if (current != null && current.id() == id) {
+            current.reportLoss(reason);
+            onLost(current, reason);
         }
     }
 
@@ -374,7 +379,7 @@ public final class Session implements AutoCloseable {
     private void onLost(KeepAliveLease lostLease, LeaseLossReason reason) {
         boolean recovering = onLoss != OnLoss.END;
         synchronized (this) {
-            if (closed) {
+            if (closed || held != lostLease) {
                 return;
             }
             held = null;

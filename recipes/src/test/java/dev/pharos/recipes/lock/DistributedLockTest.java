@@ -114,6 +114,9 @@ final class DistributedLockTest extends SharedServerTestBase {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContainingAll("this thread holds lock already", "asJdkLock");
         assertThatThrownBy(() -> lock.asJdkLock().lock()).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(
+                        DistributedReadWriteLock.of(session, "lock").asJdkLock().writeLock()::lock)
+                .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> DistributedLock.of(client, "lock").acquire(LONG))
                 .isInstanceOf(IllegalStateException.class);
         assertThat(same.tryAcquire()).isEmpty();

@@ -107,6 +107,16 @@ final class ReentrantDistributedLockTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_revoked_lease_is_noticed_by_the_next_request_and_replaced() {
+        lock.lock();
+        client.leases().revoke(session.lease().id());
+        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
+
+        assertThat(lock.tryLock()).isTrue();
+        lock.unlock();
+    }
+
+    @Test
     void a_writer_downgrades_by_reading_and_a_reader_cannot_upgrade() throws Exception {
         ReadWriteLock both = DistributedReadWriteLock.of(session, "lock").asJdkLock();
         both.writeLock().lock();

@@ -192,8 +192,11 @@ final class GuardedMethod {
         }
         try {
             if (!named.tryLock(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
-                throw new LockNotAcquiredException(this + " did not run, because another caller holds the lock " + name
-                        + "; it waited " + DurationText.of(timeout) + ", as set by waitFor");
+                throw new LockNotAcquiredException(this + " did not run, because the lock " + name
+                        + (lock.orElseThrow().holdAtLeast().isZero()
+                                ? " was held by another caller; it waited " + DurationText.of(timeout)
+                                        + ", as set by waitFor"
+                                : " is held by another caller, or by the holdAtLeast of an earlier run"));
             }
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();

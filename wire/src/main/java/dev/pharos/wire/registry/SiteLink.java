@@ -16,9 +16,7 @@ import java.util.function.Function;
  * The state of a link, which copies one prefix of another site. Immutable.
  *
  * @param prefix of the keys in that site
- * @hidden
  */
-@Internal
 public record SiteLink(String site, String prefix, State state, Report report) {
     /** How long a copy counts as current after its source has confirmed it. */
     public static final Duration FRESH_TIME = Duration.ofSeconds(10);
@@ -110,7 +108,9 @@ public record SiteLink(String site, String prefix, State state, Report report) {
      * Reads the state of a link; empty if there is no such link.
      *
      * @param values returns the value of a key
+     * @hidden
      */
+    @Internal
     public static Optional<SiteLink> read(SiteKeys keys, String prefix, Function<String, Optional<Bytes>> values) {
         return values.apply(keys.reportKey(prefix)).map(Report::decode).map(report -> {
             State state;

@@ -48,9 +48,9 @@ final class Contender {
         this.result = result;
     }
 
-    void start(String value) {
-        keys.lost().thenRun(() -> fail(keys.lossException()));
-        enter(value, limit.isReached() && !queue.isAdvisory());
+    /** @param onLeaseLost takes over if the lease is lost before the keys are written */
+    void start(String value, Consumer<SessionLostException> onLeaseLost) {
+        enter(value, limit.isReached() && !queue.isAdvisory(), onLeaseLost);
     }
 
     /**
@@ -61,7 +61,7 @@ final class Contender {
      *
      * @param onlyIfEmpty for a contender that will not wait; its keys would only be in the way of others
      */
-    private void enter(String value, boolean onlyIfEmpty) {
+    private void enter(String value, boolean onlyIfEmpty, Consumer<SessionLostException> onLeaseLost) {
         Txn entry = Txn.when(Compare.absent(keys.key()))
                 .then(keys.client().hasOwnCalls() ? queue.count() : queue.getLast())
                 .then(keys.puts(value))
@@ -75,20 +75,33 @@ final class Contender {
                 written.whenComplete((response, none) -> keys.release());
             }
         });
-        then(written, response -> {
-            if (response.succeeded()) {
-                revision = response.revision();
-                awaitOlder(response.get(0));
-            } else if (response.get(0).first().isPresent()) {
-                revision = response.get(0).first().get().createRevision();
-                checkPosition();
-            } else if (queue.lastContender(response.get(1)).isPresent()) {
-                keys.discard();
-                result.complete(Optional.empty());
+        written.whenComplete((response, failure) -> {
+            if (failure == null) {
+                then(written, entered -> onEntered(entered, () -> enter(value, false, onLeaseLost)));
+            } else if (CompletionCause.of(failure) instanceof SessionLostException lost) {
+                keys.release();
+                onLeaseLost.accept(lost);
             } else {
-                enter(value, false);
+                fail(failure);
             }
         });
+    }
+
+    /** @param enterAnyway for a queue that is empty apart from the keys of nested queues */
+    private void onEntered(TxnResult response, Runnable enterAnyway) {
+        keys.lost().thenRun(() -> fail(keys.lossException()));
+        if (response.succeeded()) {
+            revision = response.revision();
+            awaitOlder(response.get(0));
+        } else if (response.get(0).first().isPresent()) {
+            revision = response.get(0).first().get().createRevision();
+            checkPosition();
+        } else if (queue.lastContender(response.get(1)).isPresent()) {
+            keys.discard();
+            result.complete(Optional.empty());
+        } else {
+            enterAnyway.run();
+        }
     }
 
     private <T> CompletableFuture<T> handOver(CompletableFuture<T> step) {

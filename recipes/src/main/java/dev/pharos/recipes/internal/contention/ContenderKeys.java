@@ -3,6 +3,7 @@ package dev.pharos.recipes.internal.contention;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.DeleteResult;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.OperationResult;
 import dev.pharos.client.kv.Put;
@@ -46,6 +47,9 @@ final class ContenderKeys implements SessionListener {
 
     /** Set before other threads see this object. */
     private volatile Subscription subscription = () -> {};
+
+    /** Whether the release found no key, although no earlier attempt can have deleted it. */
+    private volatile boolean wasMissing;
 
     private boolean releasing;
 
@@ -168,28 +172,41 @@ final class ContenderKeys implements SessionListener {
         if (!releasing) {
             releasing = true;
             subscription.close();
-            retry(() -> true, this::delete).whenComplete((result, failure) -> {
-                if (failure == null) {
-                    released.complete(null);
-                } else if (remaining().isZero()) {
-                    released.complete(null);
-                    deleteAfterLoss();
-                } else {
-                    released.completeExceptionally(failure);
-                }
-            });
+            RetryingCall.start(client(), () -> true, () -> explainFailure(delete()))
+                    .whenComplete((result, failure) -> {
+                        if (failure == null) {
+                            wasMissing = !result.value() && !result.ambiguous();
+                            released.complete(null);
+                        } else if (remaining().isZero()) {
+                            released.complete(null);
+                            deleteAfterLoss();
+                        } else {
+                            released.completeExceptionally(failure);
+                        }
+                    });
         }
         return released.copy();
     }
 
-    /** An unanswered write is settled first. Otherwise it could bring the keys back and block all other contenders. */
-    private CompletableFuture<OperationResult> delete() {
+    boolean wasMissing() {
+        return wasMissing;
+    }
+
+    /**
+     * Completes with whether there was a key. An unanswered write is settled first, because it could bring the keys back
+     * and block all other contenders.
+     */
+    private CompletableFuture<Boolean> delete() {
         AsyncKv kv = client().kv().async();
         return fence.settle()
                 .thenCompose(settled -> keys.size() == 1
-                        ? kv.send(Delete.key(key())).thenApply(deleted -> deleted)
+                        ? kv.send(Delete.key(key())).thenApply(ContenderKeys::hasDeleted)
                         : kv.send(Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new)))
-                                .thenApply(deleted -> deleted));
+                                .thenApply(all -> all.results().stream().anyMatch(ContenderKeys::hasDeleted)));
+    }
+
+    private static boolean hasDeleted(OperationResult deletion) {
+        return ((DeleteResult) deletion).deleted() > 0;
     }
 
     /** After an outage, the cluster keeps a lease for up to minutes, and its keys would block all other contenders. */

@@ -112,6 +112,13 @@ public final class ContenderQueue {
      */
     public CompletableFuture<Optional<HeadPosition>> enter(String value, WaitLimit limit) {
         CompletableFuture<Optional<HeadPosition>> result = new CompletableFuture<>();
+        enter(value, limit, result, true);
+        return result;
+    }
+
+    /** @param mayRestart whether to try the next lease if the current one turns out to be lost */
+    private void enter(
+            String value, WaitLimit limit, CompletableFuture<Optional<HeadPosition>> result, boolean mayRestart) {
         CompletableFuture<KeepAliveLease> lease = session.leaseAsync();
         if (!lease.isDone()) {
             result.whenComplete((position, failure) -> lease.cancel(false));
@@ -130,10 +137,15 @@ public final class ContenderQueue {
             if (failure != null) {
                 result.completeExceptionally(SessionLostException.causeOf(failure));
             } else if (!result.isDone()) {
-                new Contender(this, newKeys(granted), limit, result).start(value);
+                new Contender(this, newKeys(granted), limit, result).start(value, lost -> {
+                    if (mayRestart && !session.isEnded()) {
+                        enter(value, limit, result, false);
+                    } else {
+                        result.completeExceptionally(lost);
+                    }
+                });
             }
         });
-        return result;
     }
 
     private ContenderKeys newKeys(KeepAliveLease lease) {

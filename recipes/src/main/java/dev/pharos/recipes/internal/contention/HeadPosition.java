@@ -111,6 +111,11 @@ public final class HeadPosition {
                         .completeOnTimeout(null, LEAVE_SECONDS, TimeUnit.SECONDS));
     }
 
+    /** Whether a release has found that the keys were deleted, or their lease revoked, by another client. */
+    public boolean wasTakenAway() {
+        return keys.wasMissing();
+    }
+
     /** Like {@link #release}, but completes on the network thread, where nothing may block. */
     public CompletableFuture<Void> releaseAndWake() {
         return keys.release();

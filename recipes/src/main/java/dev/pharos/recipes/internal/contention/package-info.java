@@ -8,7 +8,7 @@
  *     +-----------------------+--cancelled, failed, session lost--&gt; deletes its key --&gt; gone
  * </pre>
  *
- * <p>Threads: any thread may call. Only {@code ReleasingFutures} blocks; a waiting contender uses no thread.
+ * <p>Threads: any thread may call. Only {@code WaitLimit} blocks; a waiting contender uses no thread.
  */
 @NullMarked
 package dev.pharos.recipes.internal.contention;

@@ -7,6 +7,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;
@@ -18,9 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 
 /**
@@ -57,25 +58,43 @@ public final class WriteFence {
     /** Each rejection means that another response was lost meanwhile, or that another client writes the key. */
     private static final int MAX_REJECTIONS = 32;
 
+    /** Is told of a lease that must not be used or renewed any more. */
+    public interface LeaseLossListener {
+        void onLost(long lease, LeaseLossReason reason);
+    }
+
     /** What the fences of one session share. It saves requests. */
     public static final class Context {
         private static final int MAX_PREFIXES = 1024;
+        private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
         private final Client client;
-        private final LongConsumer abandonLease;
+        private final LeaseLossListener leaseLoss;
         private final AtomicLong revision;
         private final Map<String, Boolean> isWritable = new ConcurrentHashMap<>();
+
+        /** Prefixes whose fence key was denied when it was needed. Each cost a lease, so they aren't tried again. */
+        private final Set<String> unreliable = ConcurrentHashMap.newKeySet();
+
+        private volatile long checkedAt = System.nanoTime();
 
         /**
          * Creates the context.
          *
          * @param revision a revision that the store has reached, or 0
-         * @param abandonLease stops the renewal of a lease permanently
          */
-        public Context(Client client, long revision, LongConsumer abandonLease) {
+        public Context(Client client, long revision, LeaseLossListener leaseLoss) {
             this.client = client;
             this.revision = new AtomicLong(revision);
-            this.abandonLease = abandonLease;
+            this.leaseLoss = leaseLoss;
+        }
+
+        /** Called while a fence has no prefix, because the operator may have granted one since. */
+        private void recheckOccasionally() {
+            if (System.nanoTime() - checkedAt > RECHECK_NANOS) {
+                checkedAt = System.nanoTime();
+                isWritable.clear();
+            }
         }
 
         private void setWritable(String prefix, boolean value) {
@@ -109,7 +128,7 @@ public final class WriteFence {
 
     /** Returns a fence for writes without a session. Its key is permanent, and is stored with the receipts. */
     public static WriteFence withoutSession(Client client, long knownRevision) {
-        Context context = new Context(client, knownRevision, lease -> {});
+        Context context = new Context(client, knownRevision, (lease, reason) -> {});
         context.setWritable(IdempotencyToken.KEY_PREFIX, true);
         return new WriteFence(context, List.of(IdempotencyToken.KEY_PREFIX));
     }
@@ -155,11 +174,12 @@ public final class WriteFence {
             return commit(new Ticket(Optional.empty(), lease, 0), txn.apply(new Compare[0]))
                     .thenApply(result -> {
                         rememberChoice(choice);
+                        context.recheckOccasionally();
                         return result;
                     });
         }
         Boolean isWritable = context.isWritable.get(prefixes.get(choice));
-        if (Boolean.FALSE.equals(isWritable)) {
+        if (Boolean.FALSE.equals(isWritable) || context.unreliable.contains(prefixes.get(choice))) {
             return send(lease, txn, choice + 1, rejections);
         }
         Ticket ticket = newTicket(prefixes.get(choice), lease);
@@ -240,6 +260,8 @@ public final class WriteFence {
             if (!(CompletionCause.of(failure) instanceof CallFailedException call
                     && call.outcome() == Outcome.NOT_APPLIED)) {
                 unanswered.add(ticket);
+            } else if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
+                context.leaseLoss.onLost(ticket.lease(), LeaseLossReason.EXPIRED_OR_REVOKED);
             }
             return CompletableFuture.failedFuture(failure);
         });
@@ -264,8 +286,6 @@ public final class WriteFence {
 
     private CompletableFuture<?> invalidate(Ticket ticket) {
         if (ticket.prefix().isEmpty()) {
-            // The operator may have granted a prefix by the time of the next write.
-            context.isWritable.clear();
             return abandon(ticket, "this user may write none of the prefixes " + prefixes + "; grant one of them");
         }
         Put put = Put.of(ticket.key(), "");
@@ -280,7 +300,7 @@ public final class WriteFence {
                         return CompletableFuture.completedFuture(null);
                     } else if (is(failure, EtcdError.PERMISSION_DENIED) && ticket.lease() != NO_LEASE) {
                         // The permission was revoked, or this is an old etcd, which doesn't check nested operations.
-                        context.setWritable(ticket.prefix().get(), false);
+                        context.unreliable.add(ticket.prefix().get());
                     }
                     return ticket.lease() != NO_LEASE
                                     && CompletionCause.of(failure) instanceof CallFailedException call
@@ -296,7 +316,7 @@ public final class WriteFence {
                 "Giving up lease {0}, because a write got no response and its fence key cannot be written: {1}",
                 Long.toHexString(ticket.lease()),
                 reason);
-        context.abandonLease.accept(ticket.lease());
+        context.leaseLoss.onLost(ticket.lease(), LeaseLossReason.ABANDONED);
         return CompletableFuture.completedFuture(null);
     }
 

@@ -4,11 +4,12 @@
  * whether an unanswered one was applied:
  *
  * <pre>
- *   send --answered--------------------------------------------&gt; applied, or refused by its conditions
- *     ^  --failed--&gt; look for the token --found----------------&gt; applied
- *     |                     |           --can't be applied now--&gt; refused by its conditions
- *     +------ backoff ------+
+ *   send --answered---------------------------------------------&gt; applied, or refused by its conditions
+ *     ^  --failed--&gt; settle the fence, look for the token --found--&gt; applied
+ *     +---------------- not found ------------------+
  * </pre>
+ *
+ * <p>{@code WriteFence} keeps a request that got no response from being applied later.
  *
  * <p>{@code RetryBackoff} is the exponential backoff between attempts, {@code Timeouts} has the timeout arithmetic, and
  * {@code WriteConflictException} reports an optimistic update that lost every attempt to other writers.
