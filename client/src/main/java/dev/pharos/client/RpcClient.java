@@ -65,13 +65,21 @@ public final class RpcClient {
         return new WatchQueue(channel);
     }
 
-    /** @hidden */
+    /**
+     * Returns etcd's Lock service, for etcdctl. Applications use the recipes.
+     *
+     * @hidden
+     */
     @Internal
     public LockRpc locks() {
         return new LockRpc(channel);
     }
 
-    /** @hidden */
+    /**
+     * Returns etcd's Election service, for etcdctl. Applications use the recipes.
+     *
+     * @hidden
+     */
     @Internal
     public ElectionRpc elections() {
         return new ElectionRpc(channel);

@@ -84,7 +84,7 @@ final class TimeoutsTest extends SharedServerTestBase {
     @Test
     @Tag("long")
     void an_outage_during_the_wait_is_an_exception() throws InterruptedException {
-        DistributedLock.of(newSession(), "lock").tryAcquire().orElseThrow();
+        assertThat(DistributedLock.of(newSession(), "lock").tryAcquire()).isPresent();
         FaultInjectingProxy proxy = resources.push(FaultInjectingProxy.forServer(server.endpoint()));
         Client behind = resources.push(Client.builder()
                 .endpoints(List.of(proxy.endpoint()))

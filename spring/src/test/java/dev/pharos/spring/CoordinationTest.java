@@ -170,7 +170,7 @@ class CoordinationTest extends ApplicationFixture {
 
         assertThat(log.getAll())
                 .containsOnlyOnce("Skipped a scheduled run of Jobs.sweep")
-                .doesNotContain("	at ");
+                .doesNotContain("\tat ");
         assertThatThrownBy(() -> jobs.ship(1, () -> "")).hasMessageContaining(cluster.endpoint());
     }
 

@@ -60,11 +60,8 @@ public final class Futures {
     /** Waits for the result even if the thread is interrupted. The thread keeps its interrupt status. */
     public static <A> A awaitUninterruptibly(CompletableFuture<A> future) {
         rejectTransportThread();
-        try {
-            return Uninterruptibles.getUninterruptibly(future);
-        } catch (ExecutionException failed) {
-            throw toRuntimeException(failed.getCause());
-        }
+        future.handle((value, failure) -> true).join();
+        return await(future);
     }
 
     /** Like {@link #awaitUninterruptibly(CompletableFuture)}, but returns after the timeout, without cancelling. */
@@ -79,7 +76,7 @@ public final class Futures {
         }
     }
 
-    /** @throws IllegalStateException on the client's network thread, which would wait for itself */
+    /** Throws an {@link IllegalStateException} on the client's network thread, which would wait for itself. */
     public static void rejectTransportThread() {
         if (Thread.currentThread() instanceof TransportThread) {
             throw new IllegalStateException("this is the client's network thread, which must not wait for an answer:"

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
- * A distributed counter: a {@code long} that many programs change atomically. It starts at 0. The methods have the names of Apache Curator's recipe, but they retry until they succeed, and return plain values.
+ * A distributed counter: a {@code long} that many programs change atomically. It starts at 0. The methods have the
+ * names of Apache Curator's recipe, but they retry until they succeed, and return plain values.
  *
  * <pre>{@code
  * long ticket = DistributedAtomicLong.of(client, "app/tickets").increment();

@@ -112,9 +112,9 @@ public final class Election {
     }
 
     /**
-     * Asynchronous variant of {@link #campaign(String, Duration)}. Cancel the future to leave the election. With a session of
-     * {@link Session#openRecovering}, the candidate campaigns again with each new lease, and the future fails only when
-     * the session ends.
+     * Asynchronous variant of {@link #campaign(String, Duration)}. Cancel the future to leave the election. With a
+     * session of {@link Session#openRecovering}, the candidate campaigns again with each new lease, and the future
+     * fails only when the session ends.
      */
     public CompletableFuture<Leadership> campaignAsync(String value) {
         return ReleasingFutures.map(campaign(value, WaitLimit.none()), Optional::orElseThrow, Leadership::resignAsync);

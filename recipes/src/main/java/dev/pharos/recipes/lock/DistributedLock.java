@@ -56,7 +56,7 @@ public final class DistributedLock {
     /** The TTL of sessions that a lock opens itself. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-    enum Type {
+    enum LockType {
         MUTEX,
         READ,
         WRITE,
@@ -72,7 +72,7 @@ public final class DistributedLock {
     }
 
     private final Identity identity;
-    private final Type type;
+    private final LockType type;
 
     /** Null if each acquisition opens a session of its own. */
     private final @Nullable Session sharedSession;
@@ -85,7 +85,7 @@ public final class DistributedLock {
 
     private DistributedLock(
             Identity identity,
-            Type type,
+            LockType type,
             @Nullable Session sharedSession,
             Function<Session, Acquisition> acquisitions,
             Duration safetyMargin) {
@@ -99,9 +99,9 @@ public final class DistributedLock {
         this.safetyMargin = safetyMargin;
     }
 
-    DistributedLock(Session session, String name, Type type, Function<Session, Acquisition> acquisitions) {
+    DistributedLock(Session session, String name, LockType type, Function<Session, Acquisition> acquisitions) {
         this(
-                new Identity(session.client(), name, type == Type.READ || type == Type.WRITE),
+                new Identity(session.client(), name, type == LockType.READ || type == LockType.WRITE),
                 type,
                 session,
                 acquisitions,
@@ -113,7 +113,7 @@ public final class DistributedLock {
      * a TTL of 15 seconds, and closing the handle ends it. That costs two more requests than a shared session.
      */
     public static DistributedLock of(Client client, String name) {
-        return new DistributedLock(new Identity(client, name, false), Type.MUTEX, null, mutex(name), Duration.ZERO);
+        return new DistributedLock(new Identity(client, name, false), LockType.MUTEX, null, mutex(name), Duration.ZERO);
     }
 
     /**
@@ -123,7 +123,7 @@ public final class DistributedLock {
      * @param session one per process is enough; use {@link Session#openRecovering} in a process that keeps running
      */
     public static DistributedLock of(Session session, String name) {
-        return new DistributedLock(session, name, Type.MUTEX, mutex(name));
+        return new DistributedLock(session, name, LockType.MUTEX, mutex(name));
     }
 
     private static Function<Session, Acquisition> mutex(String name) {
@@ -235,7 +235,7 @@ public final class DistributedLock {
     final class Call {
         /** Null if holding the lock doesn't keep a thread from acquiring it again. */
         private final @Nullable List<?> owner =
-                type == Type.PERMITS ? null : List.of(Thread.currentThread(), identity.client(), identity.name());
+                type == LockType.PERMITS ? null : List.of(Thread.currentThread(), identity.client(), identity.name());
 
         private @Nullable Acquisition acquisition;
 

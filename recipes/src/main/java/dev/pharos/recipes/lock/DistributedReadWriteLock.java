@@ -2,7 +2,7 @@ package dev.pharos.recipes.lock;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.recipes.internal.contention.ContenderQueue;
-import dev.pharos.recipes.lock.DistributedLock.Type;
+import dev.pharos.recipes.lock.DistributedLock.LockType;
 import dev.pharos.recipes.session.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -34,8 +34,8 @@ public final class DistributedReadWriteLock {
         Acquisition read = new Acquisition.Queued(
                 queue.waitingFor("write").writing(readPrefix), "a writer holds it or waits for it:");
         Acquisition write = new Acquisition.Queued(queue.exclusive().writing(writePrefix, readPrefix), "held by");
-        readLock = new DistributedLock(session, name, Type.READ, same -> read);
-        writeLock = new DistributedLock(session, name, Type.WRITE, same -> write);
+        readLock = new DistributedLock(session, name, LockType.READ, same -> read);
+        writeLock = new DistributedLock(session, name, LockType.WRITE, same -> write);
     }
 
     public static DistributedReadWriteLock of(Session session, String name) {

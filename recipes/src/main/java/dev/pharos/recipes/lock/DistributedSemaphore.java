@@ -5,7 +5,7 @@ import dev.pharos.recipes.internal.contention.ContenderQueue;
 import dev.pharos.recipes.internal.contention.HeadPosition;
 import dev.pharos.recipes.internal.contention.ReleasingFutures;
 import dev.pharos.recipes.internal.contention.WaitLimit;
-import dev.pharos.recipes.lock.DistributedLock.Type;
+import dev.pharos.recipes.lock.DistributedLock.LockType;
 import dev.pharos.recipes.session.Session;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread-safe.
  */
+// Nothing waits for the release of permits that a cancelled call has taken.
+@SuppressWarnings("FutureReturnValueIgnored")
 public final class DistributedSemaphore {
     private final Session session;
     private final SemaphoreKeys keys;
@@ -64,7 +66,7 @@ public final class DistributedSemaphore {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + number);
         }
         return new DistributedLock(
-                session, number + " of the permits of " + keys.name(), Type.PERMITS, same -> new Permits(number));
+                session, number + " of the permits of " + keys.name(), LockType.PERMITS, same -> new Permits(number));
     }
 
     /** The total number of permits, available or not. */
@@ -90,8 +92,8 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Acquires permits. Whether there are enough depends only on the earlier claims. The queue lets one waiter at a time
-     * watch those claims.
+     * Acquires permits. Whether there are enough depends only on the earlier claims. The queue lets one waiter at a
+     * time watch those claims.
      */
     private final class Permits implements Acquisition {
         private final int number;

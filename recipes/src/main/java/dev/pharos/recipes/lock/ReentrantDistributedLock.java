@@ -2,7 +2,7 @@ package dev.pharos.recipes.lock;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.recipes.lock.DistributedLock.Type;
+import dev.pharos.recipes.lock.DistributedLock.LockType;
 import dev.pharos.recipes.session.SessionLostException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -60,10 +60,10 @@ public final class ReentrantDistributedLock implements Lock {
     private final List<?> key;
     private final boolean isShared;
 
-    ReentrantDistributedLock(DistributedLock lock, List<?> key, Type type) {
+    ReentrantDistributedLock(DistributedLock lock, List<?> key, LockType type) {
         this.lock = lock;
         this.key = key;
-        this.isShared = type == Type.READ;
+        this.isShared = type == LockType.READ;
     }
 
     /**

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class BarrierFaultTest {
     private static final Duration TTL = Duration.ofSeconds(60);
-    private static final Duration LONG = Duration.ofSeconds(50);
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
     @TempDir

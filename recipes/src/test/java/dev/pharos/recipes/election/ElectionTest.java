@@ -64,7 +64,8 @@ final class ElectionTest extends SharedServerTestBase {
 
     @Test
     void an_election_ignores_those_whose_names_start_with_its_own() throws InterruptedException {
-        Election.of(session, name + "/shard").campaign("nested", LONG).orElseThrow();
+        assertThat(Election.of(session, name + "/shard").campaign("nested", LONG))
+                .isPresent();
         BlockingQueue<Optional<Candidate>> observed = new LinkedBlockingQueue<>();
         resources.push(election.observe(observed::add));
         assertThat(observed.take()).isEmpty();

@@ -16,7 +16,7 @@ public record QueueMembership(Bytes name, List<Bytes> parts) {
         return name.concat(SLASH);
     }
 
-    /** @param key starts with the {@link #prefix} */
+    /** Whether a key that starts with the {@link #prefix} is a contender. */
     public boolean contains(Bytes key) {
         int lastSlash = key.length() - 1;
         while (key.byteAt(lastSlash) != '/') {

@@ -193,8 +193,8 @@ final class ContenderKeys implements SessionListener {
     }
 
     /**
-     * Completes with whether there was a key. An unanswered write is settled first, because it could bring the keys back
-     * and block all other contenders.
+     * Completes with whether there was a key. An unanswered write is settled first, because it could bring the keys
+     * back and block all other contenders.
      */
     private CompletableFuture<Boolean> delete() {
         AsyncKv kv = client().kv().async();

@@ -46,6 +46,8 @@ import java.util.function.LongFunction;
  *
  * <p>Thread-safe. Futures complete on the network thread. Cancelling one doesn't stop its request.
  */
+// A stage that returns a future is followed by thenCompose, which waits for it.
+@SuppressWarnings("FutureReturnValueIgnored")
 public final class WriteFence {
     /** The usual prefix of fence keys, away from the keys that applications read. */
     public static final String SHARED_PREFIX = "pharos/fence/";
@@ -294,7 +296,7 @@ public final class WriteFence {
                 .kv()
                 .async()
                 .send(advance)
-                .<Void>thenAccept(this::noteRevision)
+                .thenAccept(this::noteRevision)
                 .exceptionallyCompose(failure -> {
                     if (is(failure, EtcdError.LEASE_NOT_FOUND)) {
                         return CompletableFuture.completedFuture(null);
@@ -305,7 +307,7 @@ public final class WriteFence {
                     return ticket.lease() != NO_LEASE
                                     && CompletionCause.of(failure) instanceof CallFailedException call
                                     && call.isRefusal()
-                            ? abandon(ticket, call.getMessage())
+                            ? abandon(ticket, String.valueOf(call.getMessage()))
                             : CompletableFuture.failedFuture(failure);
                 });
     }
