@@ -70,7 +70,11 @@ final class FaultsTest {
     }
 
     private JavaProcess startProgram(int first, int end) {
-        String[] arguments = {SERVICE, Integer.toString(first), Integer.toString(end)};
+        return startProgram(first, end, Duration.ofSeconds(2));
+    }
+
+    private JavaProcess startProgram(int first, int end, Duration ttl) {
+        String[] arguments = {SERVICE, Integer.toString(first), Integer.toString(end), ttl.toString()};
         return JavaProcess.start(
                 RegisteringProgram.class,
                 folder.resolve("program" + first + ".log"),
@@ -118,7 +122,9 @@ final class FaultsTest {
 
     @Test
     void instances_that_die_together_are_kept_and_those_that_stop_together_are_not() throws InterruptedException {
-        List<Registration> registrations = register(0, 4);
+        // Only the instances that are killed may lose their lease, however slow the machine is.
+        Duration ttl = Duration.ofSeconds(60);
+        List<Registration> registrations = register(0, 4, ttl);
         try (JavaProcess others = startProgram(4, 10)) {
             SnapshotWaiter.awaitAvailable(view, ids(0, 10));
             others.kill();
@@ -126,7 +132,7 @@ final class FaultsTest {
                     view, snapshot -> snapshot.preserved().equals(ids(4, 10)));
             assertThat(SnapshotWaiter.availableIds(preserved)).isEqualTo(ids(0, 10));
         }
-        try (JavaProcess restarted = startProgram(4, 10)) {
+        try (JavaProcess restarted = startProgram(4, 10, ttl)) {
             SnapshotWaiter.awaitSnapshot(view, snapshot -> snapshot.preserved().isEmpty() && snapshot.size() == 10);
             restarted.terminate();
             assertThat(SnapshotWaiter.awaitAvailable(view, ids(0, 4)).preserved())

@@ -7,31 +7,33 @@ import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
-/** Registers instances of a service until it is terminated. Arguments: {@code SERVICE FIRST END ENDPOINT...}. */
+/** Registers instances of a service until it is terminated. Arguments: {@code SERVICE FIRST END TTL ENDPOINT...}. */
 final class RegisteringProgram {
     private RegisteringProgram() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        String[] endpoints = List.of(arguments).subList(3, arguments.length).toArray(String[]::new);
+        String[] endpoints = List.of(arguments).subList(4, arguments.length).toArray(String[]::new);
         Client client = Client.connect(endpoints);
         DiscoveryClient discovery = DiscoveryClient.of(client, DiscoveryOptions.defaults());
-        List<Registration> registrations = IntStream.range(
-                        Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]))
+        // The hook comes first, because the program may be terminated as soon as its last instance is visible.
+        CompletableFuture<List<Registration>> registrations = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            registrations.join().parallelStream().forEach(Registration::close);
+            discovery.close();
+            client.close();
+        }));
+        registrations.complete(IntStream.range(Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]))
                 .mapToObj(number -> discovery.register(RegistrationRequest.of(arguments[0])
                         .withId("i" + number)
                         .withHost("10.0.0." + number)
                         .withPort("http", 80)
-                        .withTtl(Duration.ofSeconds(2))
+                        .withTtl(Duration.parse(arguments[3]))
                         .withDrainTimeout(Duration.ofMillis(200))))
-                .toList();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            registrations.parallelStream().forEach(Registration::close);
-            discovery.close();
-            client.close();
-        }));
+                .toList());
         new CountDownLatch(1).await();
     }
 }

@@ -9,6 +9,7 @@ import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,12 +69,19 @@ class UnequalMembersTest {
         try (ProcessCluster cluster = two(plain -> plain.withFlags("--max-request-bytes=25000000"), plain -> plain)) {
             ByteString value = ByteString.copyFrom(new byte[20_000_000]);
             ClusterProcessMember generous = cluster.members().get(0);
-            var unused = generous.connection()
-                    .kv()
-                    .put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("long"))
-                            .setValue(value)
-                            .build());
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("long"))
+                    .setValue(value)
+                    .build();
+            // On a busy machine, so long a message can delay the heartbeats behind it, and cause an election.
+            Await.until("the put succeeds", () -> {
+                try {
+                    return generous.connection().kv().put(put).hasHeader();
+                } catch (StatusRuntimeException failure) {
+                    assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+                    return false;
+                }
+            });
             cluster.assertEqual();
         }
     }
