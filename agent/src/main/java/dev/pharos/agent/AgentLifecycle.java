@@ -1,6 +1,7 @@
 package dev.pharos.agent;
 
 import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.Endpoint;
@@ -32,6 +33,12 @@ final class AgentLifecycle implements AutoCloseable {
 
     /** Newest first. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
+    private final AgentMemoryPlan memory = own(new AgentMemoryPlan());
+
+    AgentMemoryPlan memory() {
+        return memory;
+    }
 
     /** Runs a start-up, and closes its parts if it fails. */
     void start(Startup startup) throws IOException {
@@ -110,7 +117,7 @@ final class AgentLifecycle implements AutoCloseable {
                     address);
         }
         flags.ignoredFlags().forEach(line -> LOG.log(Level.WARNING, line));
-        EtcdProxy proxy = own(new EtcdProxy(client, flags.proxy(hostName(), address)));
+        EtcdProxy proxy = own(new EtcdProxy(client, flags.proxy(hostName(), address), memory));
         listen("the etcd API", "--listen-addr", address, same -> proxy.listen(flags.listener(socket, tls)));
         String metricsUrl = EndpointFlags.given(flags.metricsUrl).orElse("off");
         boolean isSecure = metricsUrl.startsWith("https://");

@@ -2,6 +2,7 @@ package dev.pharos.agent;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.client.internal.program.ProgramLog;
 import dev.pharos.client.internal.program.Systemd;
 import dev.pharos.wire.BuildInfo;
 import java.io.FileDescriptor;
@@ -10,11 +11,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
 import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -29,8 +27,7 @@ public final class AgentMain {
     private AgentMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        System.getProperties()
-                .putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
+
         // Consul's checks may set this header.
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host,connection");
         configureLog();
@@ -66,18 +63,10 @@ public final class AgentMain {
     /** The client's hints name its Java options, and gRPC adds a stack trace to what the client reports anyway. */
     private static void configureLog() {
         GRPC_LOG.setLevel(Level.SEVERE);
-        for (Handler handler : Logger.getLogger("").getHandlers()) {
-            handler.setFormatter(new SimpleFormatter() {
-                @Override
-                public String format(LogRecord line) {
-                    return super.format(line)
-                            .replace("TlsOptions.caCertificates", "--cacert")
-                            .replace("TlsOptions.certificate", "--cert and --key")
-                            .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints")
-                            .replace("the client's credentials", "--user and --password-file");
-                }
-            });
-        }
+        ProgramLog.install(text -> text.replace("TlsOptions.caCertificates", "--cacert")
+                .replace("TlsOptions.certificate", "--cert and --key")
+                .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints")
+                .replace("the client's credentials", "--user and --password-file"));
     }
 
     private static void exit(int status, FileDescriptor stream, String message) {

@@ -2,6 +2,7 @@ package dev.pharos.agent;
 
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.proxy.ProxyMembers;
 import dev.pharos.client.internal.Namespace;
@@ -45,7 +46,7 @@ final class EndpointFlags {
     List<String> followed;
 
     @Option(names = "--follow-max-bytes", paramLabel = "BYTES", description = "memory for the copy of one prefix")
-    long maxViewBytes = 64 << 20;
+    long maxViewBytes = AgentMemoryPlan.COPY_BYTES;
 
     @Option(
             names = "--max-shared-watches",

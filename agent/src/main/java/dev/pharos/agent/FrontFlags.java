@@ -1,8 +1,11 @@
 package dev.pharos.agent;
 
+import dev.pharos.agent.consul.CheckPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -26,6 +29,19 @@ final class FrontFlags {
             description = "has NAME:PASSWORD of the user that stands for callers of these APIs who name none")
     @Nullable
     Path defaultTokenFile;
+
+    @Option(
+            names = "--allow-check-hosts",
+            paramLabel = "HOST",
+            split = ",",
+            description = "hosts that Consul's checks may call with any request; * for all hosts, and for redirects. By"
+                    + " default, a check may only read from the address of its instance")
+    @Nullable
+    List<String> checkHosts;
+
+    CheckPolicy checkPolicy() {
+        return new CheckPolicy(checkHosts == null ? Set.of() : Set.copyOf(checkHosts));
+    }
 
     boolean isOn() {
         return !consulAddress.equals("off") || !eurekaAddress.equals("off");

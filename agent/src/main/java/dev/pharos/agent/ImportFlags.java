@@ -1,6 +1,7 @@
 package dev.pharos.agent;
 
 import dev.pharos.agent.link.LinkOptions;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.ClientBuilder;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.wire.registry.DiscoveryKeys;
@@ -73,7 +74,7 @@ final class ImportFlags {
             names = "--import-max-bytes",
             paramLabel = "BYTES",
             description = "largest copy of a site's services, or of one prefix")
-    long maxBytes = 64L << 20;
+    long maxBytes = AgentMemoryPlan.COPY_BYTES;
 
     /** A site to import from, with a link for its services and one for each prefix. */
     record Import(ClientBuilder client, List<LinkOptions> links) {}

@@ -15,6 +15,7 @@ import dev.pharos.agent.front.Front;
 import dev.pharos.agent.http.AgentApi;
 import dev.pharos.agent.link.ImportLink;
 import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinition;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -114,16 +116,9 @@ final class NodeAgent {
         own(background::shutdownNow);
         ServiceDefinitionFolder files =
                 own(new ServiceDefinitionFolder(options.servicesDir, defaults(host), discovery, failing, background));
-        Optional<LocalServices> registered = options.fronts.consulAddress.equals("off")
-                ? Optional.empty()
-                : Optional.of(own(new LocalServices(
-                        new LocalServices.Place(nodeName(), host, sites.name(), zone(), savedDir()),
-                        discovery,
-                        failing,
-                        background)));
-        if (options.fronts.isOn()) {
-            openFronts(urls, sites, client, registered);
-        }
+        Optional<LocalServices> registered = options.fronts.isOn()
+                ? openFronts(urls, sites, client, new Registrar(host, discovery, background))
+                : Optional.empty();
 
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
         openHttp(new AgentApi.Sources(
@@ -137,20 +132,33 @@ final class NodeAgent {
                 host);
     }
 
-    private void openFronts(String urls, SiteIndexes sites, Client client, Optional<LocalServices> registered)
+    /** What registers the instances of this machine. */
+    private record Registrar(String host, DiscoveryClient discovery, Executor background) {}
+
+    /** Returns the services of Consul's API, if that is on. */
+    private Optional<LocalServices> openFronts(String urls, SiteIndexes sites, Client client, Registrar registrar)
             throws IOException {
         Front.Registry registry = new Front.Registry(
                 sites.name(), keys, sites::catalog, () -> sites.links().toList(), options.maxStale);
         String defaultToken = options.fronts.defaultToken();
         Client callers = options.cluster.connectForProxy(
-                urls, Math.min(options.cluster.maxResponseBytes, Front.MAX_RESPONSE_BYTES));
-        Front front = own(new Front(registry, callers, defaultToken, options.dataDir, metrics));
+                urls, Math.min(options.cluster.maxResponseBytes, AgentMemoryPlan.MAX_KEY_READ_BYTES));
+        Front front = own(new Front(registry, callers, defaultToken, options.dataDir, metrics, parts.memory()));
+        Optional<LocalServices> registered = options.fronts.consulAddress.equals("off")
+                ? Optional.empty()
+                : Optional.of(own(new LocalServices(
+                        new LocalServices.Place(nodeName(), registrar.host(), sites.name(), zone(), savedDir()),
+                        options.fronts.checkPolicy(),
+                        new LocalServices.Clients(registrar.discovery(), callers, keys),
+                        failing,
+                        registrar.background())));
         openFront(
                 front,
                 "Consul",
                 options.fronts.consulAddress,
                 () -> new ConsulApi(front, client, registered.orElseThrow()));
         openFront(front, "Eureka", options.fronts.eurekaAddress, () -> new EurekaApi(front));
+        return registered;
     }
 
     private void openFront(Front front, String product, String url, Supplier<HttpService.Handler> api)
@@ -225,8 +233,14 @@ final class NodeAgent {
         // These list all services.
         int maxCopiedKeys =
                 options.skyDnsPublished != null || options.fronts.isOn() ? Integer.MAX_VALUE : options.maxCopiedKeys;
-        SiteIndexes sites =
-                own(new SiteIndexes(client, Optional.ofNullable(options.site), keys, options.dataDir, maxCopiedKeys));
+        SiteIndexes sites = own(new SiteIndexes(
+                client,
+                Optional.ofNullable(options.site),
+                keys,
+                options.dataDir,
+                maxCopiedKeys,
+                parts.memory().registry(options.fronts.isOn())));
+        metrics.addMemory(parts.memory().budget());
         sites.addMetrics(metrics);
         return sites;
     }
@@ -237,6 +251,12 @@ final class NodeAgent {
             Client source = own(site.client().build());
             site.links().forEach(link -> links.add(own(new ImportLink(source, client, link))));
         }
+        parts.memory()
+                .budget()
+                .measure(
+                        "links",
+                        links.size() * options.imports.maxBytes,
+                        () -> links.stream().mapToLong(ImportLink::heldBytes).sum());
         metrics.addSamples(
                 "link_active",
                 "Whether this agent is the one that runs the link.",

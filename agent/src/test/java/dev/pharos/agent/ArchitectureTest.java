@@ -6,20 +6,22 @@ import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest {
     private static final PackageMap PACKAGES = PackageMap.of("dev.pharos.agent")
+            .allow("memory")
             .allow("dns")
             .allow("registration")
-            .allow("link")
-            .allow("relay")
-            .allow("listen")
-            .allow("front")
-            .allow("consul", "front", "registration")
-            .allow("eureka", "front")
+            .allow("link", "memory")
+            .allow("relay", "memory")
+            .allow("listen", "memory")
+            .allow("front", "memory")
+            .allow("consul", "memory", "front", "registration")
+            .allow("eureka", "memory", "front")
             .allow("view", "relay")
-            .allow("watch", "relay")
-            .allow("proxy", "relay", "listen", "view", "watch")
+            .allow("watch", "memory", "relay")
+            .allow("proxy", "memory", "relay", "listen", "view", "watch")
             .allow("http", "dns", "registration", "listen", "proxy")
             .allow(
                     PackageMap.ENTRANCE,
+                    "memory",
                     "dns",
                     "registration",
                     "link",

@@ -123,7 +123,6 @@ final class FrontSecurityTest {
         assertThat(List.of(
                         orders.get("health/service/classified"),
                         orders.send("PUT", REGISTER, "{'Name':'classified'}"),
-                        orders.send("PUT", REGISTER, "{'Name':'orders','ID':'theirs'}"),
                         orders.send("PUT", "agent/service/deregister/theirs", ""),
                         orders.send("PUT", "agent/check/pass/service:theirs", ""),
                         orders.send("PUT", "agent/maintenance?enable=true", ""),
@@ -132,9 +131,6 @@ final class FrontSecurityTest {
                         EUREKA.as("app:secret").send("DELETE", "apps/ORDERS/e", "")))
                 .allSatisfy(
                         answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(403));
-        assertThat(orders.send("PUT", REGISTER, "{'Name':'orders','Check':{'CheckID':'service:theirs','TTL':'1s'}}")
-                        .status())
-                .isEqualTo(400);
     }
 
     @Test

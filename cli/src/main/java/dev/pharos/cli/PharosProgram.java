@@ -20,6 +20,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.wire.BuildInfo;
+import dev.pharos.wire.internal.text.TerminalText;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,7 +148,7 @@ public final class PharosProgram extends CommandLineProgram {
                     ByteText.ofUnicode(hint.isEmpty() ? String.valueOf(call.getMessage()) : call.description())
                             + (hint.isEmpty() ? "" : "\n" + hint)));
         }
-        String message = ByteText.ofUnicode(String.valueOf(failure.getMessage()));
+        String message = ByteText.ofUnicode(TerminalText.lines(String.valueOf(failure.getMessage())));
         if (failure instanceof IllegalArgumentException) {
             return printError(ExitException.badArguments(message));
         }

@@ -216,8 +216,11 @@ final class QuotaCommandsTest {
         site.addUser("stopped", "stopped/");
         Client client = site.connect("stopped", 1);
         long lease = client.leases().grant(HOUR);
-        client.kv().put("stopped/lock", "");
+        client.kv().put(Put.of("stopped/lock", "").withLease(lease));
+        client.kv().put("stopped/data", "");
         limit("user stopped --writes-per-second 0");
+
+        assertThatThrownBy(() -> client.kv().delete(Delete.key("stopped/data"))).hasMessageContaining("quota exceeded");
 
         client.kv().commit(Txn.of(Delete.key("stopped/lock")));
         client.leases().revoke(lease);

@@ -112,6 +112,24 @@ final class ServicesCommandsTest {
     }
 
     @Test
+    void a_service_can_neither_control_the_terminal_nor_forge_a_row() throws InterruptedException {
+        String control = "\u001b]52;c;aWQK\u0007\u009b2J";
+        put(
+                "orders/instances/x",
+                "{host:h,zone:'" + control + "',version:'1\\nforged',metadata:{m:'" + control + "'}}");
+        put("orders/instances/" + control, "unreadable" + control);
+        put(control + "/instances/a", "{host:h}");
+
+        for (String command : List.of("list", "list orders", "show orders x", "list orders --output json")) {
+            ProgramResult result = run(command.split(" "));
+            assertThat(result.out() + result.err())
+                    .as(command)
+                    .contains("52;c")
+                    .doesNotContain("\u001b", "\u009b", "\nforged");
+        }
+    }
+
+    @Test
     void an_instance_without_a_port_is_not_available() throws InterruptedException {
         put("portless/instances/a", "{\"host\":\"10.0.0.1\"}");
         assertThat(runSuccessfully("list")).contains("portless  1          0          1 up\n");

@@ -4,6 +4,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryOptions.DrainAcks;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
+import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.discovery.catalog.ServiceLocator;
 import dev.pharos.discovery.catalog.ServiceView;
@@ -149,17 +150,21 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
         String prefix = keys.servicePrefix(name);
         Optional<Path> file = options.cacheDirectory().map(folder -> folder.resolve(fullName + ".services"));
         ServiceCatalog catalog = site.isEmpty()
-                ? ServiceCatalog.open(client, keys, prefix, options.selfPreservation(), file)
+                ? ServiceCatalog.open(client, keys, prefix, catalogOptions(file))
                 : ServiceCatalog.openSite(
                         client,
                         new ServiceCatalog.Source(
                                 site.equals(options.site()) ? SiteShare.LOCAL : site.get(), keys, prefix),
-                        options.selfPreservation(),
-                        file);
+                        catalogOptions(file));
         // Another site doesn't read acknowledgements from here.
         Subscription acknowledgements =
                 site.isEmpty() || site.equals(options.site()) ? acknowledge(name, catalog) : () -> {};
         return new ServiceView(name, fullName, catalog, acknowledgements, options.loadBalancer(), options.metrics());
+    }
+
+    private ServiceCatalog.Options catalogOptions(Optional<Path> file) {
+        return new ServiceCatalog.Options(
+                options.selfPreservation(), file, CatalogBudget.perService(options.maxServiceBytes()));
     }
 
     /** Returns what ends the acknowledgements. */
@@ -194,8 +199,7 @@ public final class DiscoveryClient implements ServiceLocator, AutoCloseable {
                 client,
                 keys,
                 keys.rootPrefix(),
-                options.selfPreservation(),
-                options.cacheDirectory().map(folder -> folder.resolve("all.services")));
+                catalogOptions(options.cacheDirectory().map(folder -> folder.resolve("all.services"))));
     }
 
     /** Returns the operations for operators; {@code bin/pharos services} is their command line. */

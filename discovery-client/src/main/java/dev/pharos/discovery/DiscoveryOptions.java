@@ -1,5 +1,6 @@
 package dev.pharos.discovery;
 
+import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.loadbalancer.LoadBalancerOptions;
 import dev.pharos.discovery.metrics.DiscoveryMetrics;
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param acks whether this consumer acknowledges draining instances
  * @param metrics receives the metrics
  * @param site the name of the site that this program runs in; needed only by programs that name it in a call
+ * @param maxServiceBytes the memory for the records of one service; records beyond it are ignored. The default of 32 MiB
+ *     is enough for about 17,000 instances with a few attributes each
  */
 public record DiscoveryOptions(
         DiscoveryKeys keys,
@@ -27,7 +30,8 @@ public record DiscoveryOptions(
         Optional<Path> cacheDirectory,
         DrainAcks acks,
         DiscoveryMetrics metrics,
-        Optional<String> site) {
+        Optional<String> site,
+        long maxServiceBytes) {
     private static final DiscoveryOptions DEFAULT = new DiscoveryOptions(
             DiscoveryKeys.defaults(),
             SelfPreservationOptions.defaults(),
@@ -35,7 +39,14 @@ public record DiscoveryOptions(
             Optional.empty(),
             DrainAcks.ON,
             DiscoveryMetrics.NONE,
-            Optional.empty());
+            Optional.empty(),
+            CatalogBudget.DEFAULT_SERVICE_BYTES);
+
+    public DiscoveryOptions {
+        if (maxServiceBytes <= 0) {
+            throw new IllegalArgumentException("maxServiceBytes must be positive: " + maxServiceBytes);
+        }
+    }
 
     /** The default settings. */
     public static DiscoveryOptions defaults() {
@@ -51,28 +62,37 @@ public record DiscoveryOptions(
     }
 
     public DiscoveryOptions withKeys(DiscoveryKeys other) {
-        return new DiscoveryOptions(other, selfPreservation, loadBalancer, cacheDirectory, acks, metrics, site);
+        return new DiscoveryOptions(
+                other, selfPreservation, loadBalancer, cacheDirectory, acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withSelfPreservation(SelfPreservationOptions other) {
-        return new DiscoveryOptions(keys, other, loadBalancer, cacheDirectory, acks, metrics, site);
+        return new DiscoveryOptions(keys, other, loadBalancer, cacheDirectory, acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withLoadBalancer(LoadBalancerOptions other) {
-        return new DiscoveryOptions(keys, selfPreservation, other, cacheDirectory, acks, metrics, site);
+        return new DiscoveryOptions(
+                keys, selfPreservation, other, cacheDirectory, acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withCacheDirectory(Path folder) {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, Optional.of(folder), acks, metrics, site);
+        return new DiscoveryOptions(
+                keys, selfPreservation, loadBalancer, Optional.of(folder), acks, metrics, site, maxServiceBytes);
     }
 
     public DiscoveryOptions withoutDrainAcks() {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheDirectory, DrainAcks.OFF, metrics, site);
+        return new DiscoveryOptions(
+                keys, selfPreservation, loadBalancer, cacheDirectory, DrainAcks.OFF, metrics, site, maxServiceBytes);
     }
 
     /** Sets where metrics go; see {@code dev.pharos.discovery.metrics}. */
     public DiscoveryOptions withMetrics(DiscoveryMetrics recorder) {
-        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheDirectory, acks, recorder, site);
+        return new DiscoveryOptions(
+                keys, selfPreservation, loadBalancer, cacheDirectory, acks, recorder, site, maxServiceBytes);
+    }
+
+    public DiscoveryOptions withMaxServiceBytes(long bytes) {
+        return new DiscoveryOptions(keys, selfPreservation, loadBalancer, cacheDirectory, acks, metrics, site, bytes);
     }
 
     public DiscoveryOptions withSite(String name) {
@@ -83,6 +103,7 @@ public record DiscoveryOptions(
                 cacheDirectory,
                 acks,
                 metrics,
-                Optional.of(new SiteKeys(name).site()));
+                Optional.of(new SiteKeys(name).site()),
+                maxServiceBytes);
     }
 }

@@ -1,22 +1,20 @@
 package dev.pharos.haproxy;
 
+import dev.pharos.client.internal.program.ProgramLog;
 import dev.pharos.haproxy.command.HaproxyTemplateCommands;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.function.UnaryOperator;
 
 /** The main class of {@code bin/haproxy-template}. */
 public final class HaproxyTemplateMain {
-    /** The system property with the JDK's log format. A value that the user has set is kept. */
-    private static final String LINE = "java.util.logging.SimpleFormatter.format";
 
     private HaproxyTemplateMain() {}
 
     public static void main(String[] arguments) {
-        if (System.getProperty(LINE) == null) {
-            System.setProperty(LINE, "%1$tFT%1$tT.%1$tL %4$-7s %5$s%6$s%n");
-        }
+        ProgramLog.install(UnaryOperator.identity());
         Thread main = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(main), "shutdown"));
         int code = HaproxyTemplateCommands.execute(arguments, writer(FileDescriptor.out), writer(FileDescriptor.err));

@@ -27,8 +27,8 @@ import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.config.CompactionOptions;
 import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.GrpcServerConfig;
-import dev.pharos.server.network.ResponseLimits;
 import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
@@ -36,12 +36,15 @@ import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.ServiceContext;
 import dev.pharos.server.process.telemetry.SlowRequestLog;
+import dev.pharos.wire.internal.budget.HeapBudget;
 import dev.pharos.wire.internal.budget.Tenant;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Assembles the APIs that a member offers to clients: gRPC, the v2 API and the console. */
@@ -54,6 +57,10 @@ record ClientApiFactory(
 
     private ServerOptions options() {
         return context.componentOptions().options();
+    }
+
+    private MemberMemoryPlan memory() {
+        return context.componentOptions().memory();
     }
 
     GrpcServerConfig createGrpc(WatchHub watchHub, WebConsole console, AccountsHistory accounts, ServerLog log) {
@@ -76,7 +83,7 @@ record ClientApiFactory(
                 definitions,
                 createInterceptors(definitions, watchHub),
                 List.of(metrics.grpc()),
-                ResponseLimits.defaults(context.pools().readers()),
+                memory().responses(context.pools().readers()),
                 options().service().limits().maxTxnOps());
     }
 
@@ -99,7 +106,8 @@ record ClientApiFactory(
                         member,
                         context.authenticator(),
                         auditLog,
-                        new AuthInterceptor.Limits(options().service().limits().maxTxnOps(), context.callMemory()),
+                        new AuthInterceptor.Limits(
+                                options().service().limits().maxTxnOps(), context.callMemory(), memory()),
                         context.traffic()));
     }
 
@@ -108,6 +116,7 @@ record ClientApiFactory(
         V2Api v2 = new V2Api(new V2Api.Context(
                 V2Operations.start(
                         member,
+                        services.gate(),
                         options().storage().quotaBytes().orElse(0),
                         network::lacksV2,
                         context.pools().timer()),
@@ -117,12 +126,12 @@ record ClientApiFactory(
                 auditLog,
                 context.pools().readers(),
                 options().service().limits().maxRequestBytes(),
-                context.componentOptions().memory().v2ResponseBytes()));
+                memory()));
         metrics.v2().watchers.setSource(v2::watchCount);
         return v2;
     }
 
-    /** Starts to observe the member, which must have applied its log, and to keep room in its store. */
+    /** Starts to observe the member, which must have applied its log, and to keep room in its store and its heap. */
     void startMaintenance(ClusterMonitor monitor) {
         CompactionOptions compaction = options().storage().compaction();
         Optional<History> history = compaction.retention() instanceof Retention.WhatFits retention
@@ -134,6 +143,11 @@ record ClientApiFactory(
                                 .orElse(0)))
                 : Optional.empty();
         AutoMaintenance maintenance = new AutoMaintenance(member, services.quota(), history, System.nanoTime());
+        memory().measure(member);
+        long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
+        Future<?> unused = context.pools()
+                .timer()
+                .scheduleWithFixedDelay(memory().budget()::rebalance, millis, millis, TimeUnit.MILLISECONDS);
         monitor.start(() -> {
             context.traffic().advance(System.nanoTime());
             context.quotas().recount();
@@ -165,9 +179,10 @@ record ClientApiFactory(
                         new LeaseExpiries(member, services.leases()),
                         usage,
                         new DataComparison(member, monitor, peers),
-                        metrics::text),
+                        metrics::text,
+                        memory().budget()),
                 context.authenticator(),
                 auditLog,
-                context.componentOptions().memory().consoleResponseBytes()));
+                memory()));
     }
 }

@@ -15,7 +15,6 @@ import dev.pharos.kvstore.datadir.ReceivedSnapshotFiles;
 import dev.pharos.kvstore.lease.LeaseReaper;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.offline.EtcdTakeover;
-import dev.pharos.kvstore.operations.LeaseProposer;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
@@ -60,8 +59,6 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.ConnectionLimits;
-import dev.pharos.server.config.resources.FileBudget;
-import dev.pharos.server.config.resources.MemoryBudget;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.network.EventLoops;
@@ -172,12 +169,12 @@ public final class KvServer implements AutoCloseable {
             ResourceCloser resources)
             throws InterruptedException {
         this.options = options;
-        this.componentOptions = new ComponentOptions(options, MemoryBudget.ofThisProcess(), FileBudget.ofThisProcess());
+        this.componentOptions = ComponentOptions.of(options);
         this.log = log;
         this.onFailure = onFailure;
         this.resources = resources;
         this.metrics = new ServerMetrics(options.service().http().metrics());
-        this.peerLimits = componentOptions.peerLimits(new RejectedConnectionLog(log, "members"));
+        this.peerLimits = componentOptions.memory().peerMessages(new RejectedConnectionLog(log, "members"));
         this.connectionLimits = new ConnectionLimits(componentOptions, metrics.connections(), log);
 
         DataDir dataDir =
@@ -214,7 +211,8 @@ public final class KvServer implements AutoCloseable {
         LeadershipListener leadership = createLeadershipListener();
         this.member = startRaftNode(bootstrap, raftStorage, network, membership, leadership);
 
-        this.authenticator = resources.register(new Authenticator(member, options.security(), log));
+        this.authenticator =
+                resources.register(new Authenticator(member, options.security(), componentOptions.memory(), log));
         ClientApiFactory apis = createServices(membership, peerClient);
         WebConsole console = resources.register(apis.createConsole(dataDir, tls, observers));
         MemberHealthAdapter health = createHealth();
@@ -235,7 +233,7 @@ public final class KvServer implements AutoCloseable {
     private void startLeaseExpiry(LeadershipListener leadership) {
         leadership.servingStarted();
         Future<?> unused = LeaseReaper.start(
-                store.replicatedState().leases(), new LeaseProposer(member), pools.leases(), System::nanoTime);
+                store.replicatedState().leases(), member.ownWrites(), pools.leases(), System::nanoTime);
     }
 
     private void followAuthentication() {
@@ -260,7 +258,7 @@ public final class KvServer implements AutoCloseable {
     }
 
     private void lockDataDir(DataDir dataDir, RestoreCheck restoreCheck) throws InterruptedException {
-        StartupLog.write(log, options, dataDir);
+        StartupLog.write(log, options, dataDir, componentOptions.memory().heapBytes());
         restoreCheck.checkPeers();
         EtcdTakeover.runIfNeeded(dataDir, componentOptions.backend(), componentOptions.membershipRules());
         resources.register(dataDir.lock(DATA_DIR_LOCK_TIMEOUT, componentOptions.backend()));
@@ -350,7 +348,7 @@ public final class KvServer implements AutoCloseable {
                                 options.raft().heartbeat(),
                                 metrics,
                                 log),
-                        options)
+                        componentOptions)
                 .observer(leadership)
                 .start());
         raftStorage.transferToNode();
@@ -398,10 +396,11 @@ public final class KvServer implements AutoCloseable {
                 membership,
                 peerClient,
                 authenticator,
-                componentOptions.callBudget(new OverdraftReporter(log, metrics.security().shareRefusals)),
+                componentOptions.memory().calls(new OverdraftReporter(log, metrics.security().shareRefusals)),
                 observers.quotas(),
                 new TrafficMeter(System.nanoTime(), metrics.security().refusals::increment));
-        GrpcServiceSet services = resources.register(new GrpcServiceSet(member, store, observers.waiting(), context));
+        GrpcServiceSet services =
+                resources.register(new GrpcServiceSet(member, store, observers.waiting(), context, auditLog));
         return new ClientApiFactory(member, services, context, metrics, auditLog);
     }
 
@@ -430,8 +429,7 @@ public final class KvServer implements AutoCloseable {
             ClientApiFactory apis, WebConsole console, PeerMembershipSync membership, PeerHashCollector peerHashes) {
         resources.register(new ShutdownLeaderTransfer(member, membership, componentOptions, log)::run);
         resources.register(CorruptionCheckScheduler.start(options, member, peerHashes, log));
-        AutoCompactionTask.start(
-                options.storage().compaction().retention(), apis.services().kv(), pools.timer(), log);
+        AutoCompactionTask.start(options.storage().compaction().retention(), member, pools.timer(), log);
         apis.startMaintenance(console.monitor());
     }
 
@@ -452,11 +450,13 @@ public final class KvServer implements AutoCloseable {
         ResponseMemoryLimiter jsonMemory =
                 (headers, bytes) -> services.reserveJsonMemory(authenticator.tenantOfGatewayCall(headers), bytes);
         HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);
-        MultiplexService multiplexer = new MultiplexService(grpc);
+        MultiplexService multiplexer =
+                new MultiplexService(grpc, componentOptions.memory().multiplexedCalls());
         ClientEndpoints endpoints = new ClientEndpoints(
                         componentOptions, eventLoops, connectionLimits, tls.clients(), log)
                 .open(multiplexer.allServices(), inProcessServer, http);
         clientResources.register(endpoints::close);
+        componentOptions.memory().budget().parts().forEach(metrics.serverInfo()::memoryPart);
         resources.register(() -> endpoints.drain(() -> {
             multiplexer.stop();
             services.endStreams();

@@ -15,7 +15,7 @@ import java.util.List;
 final class StartupLog {
     private StartupLog() {}
 
-    static void write(ServerLog log, ServerOptions options, DataDir dir) {
+    static void write(ServerLog log, ServerOptions options, DataDir dir, long heapBytes) {
         MemberUrls urls = options.member().urls();
         log.info("configuring peer listeners")
                 .with("listen-peer-urls", texts(urls.listenPeer()))
@@ -40,7 +40,7 @@ final class StartupLog {
                 .with("quota-backend-bytes", options.storage().quotaBytes().orElse(0))
                 .with("max-request-bytes", options.service().limits().maxRequestBytes())
                 .with("java-version", Runtime.version().toString())
-                .with("max-heap-bytes", Runtime.getRuntime().maxMemory())
+                .with("max-heap-bytes", heapBytes)
                 .write();
         if (options.storage().durability() == Durability.UNSAFE) {
             log.warn("--unsafe-no-fsync is set: acknowledged writes are lost if this machine stops unexpectedly")

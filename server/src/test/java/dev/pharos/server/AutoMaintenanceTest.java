@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.kvstore.operations.AutoMaintenance;
@@ -13,6 +14,7 @@ import dev.pharos.kvstore.operations.AutoMaintenance.History;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
+import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
@@ -73,8 +75,7 @@ final class AutoMaintenanceTest {
         revisions.put(Long.MIN_VALUE, 0L);
         maintenance = new AutoMaintenance(
                 member,
-                new QuotaEnforcer(
-                        member, QUOTA, heapShareBytes, false, new TenantQuotas(member::applied, System::nanoTime)),
+                new QuotaEnforcer(member, QUOTA, heapShareBytes, false),
                 Optional.of(new History(HOUR, this::revisionOfAnHourAgo)),
                 nowNanos);
     }
@@ -236,13 +237,16 @@ final class AutoMaintenanceTest {
     @Tag("long")
     void a_flood_of_leases_is_refused_before_the_memory_is_full() throws InterruptedException {
         start(1, "--unsafe-no-fsync");
-        QuotaEnforcer quota =
-                new QuotaEnforcer(member, 0, 10 << 20, true, new TenantQuotas(member::applied, System::nanoTime));
-        LeaseOperations leases = new LeaseOperations(member, null, quota, null);
+        QuotaEnforcer quota = new QuotaEnforcer(member, 0, 10 << 20, true);
+        TenantQuotas quotas = new TenantQuotas(member::applied, System::nanoTime);
+        WriteGate gate = new WriteGate(member, quotas, quota, (principal, request) -> (response, failure) -> {});
+        LeaseOperations leases = new LeaseOperations(member, null, gate, null);
         LeaseGrantRequest lease = LeaseGrantRequest.newBuilder().setTTL(600).build();
-        Function<String, CompletableFuture<?>> grant =
-                user -> leases.grant(Caller.ANONYMOUS, new Tenant(Tenant.Kind.USER, user), lease)
-                        .toCompletableFuture();
+        Function<String, CompletableFuture<?>> grant = user -> leases.grant(
+                        new Principal(
+                                Caller.ANONYMOUS, new Tenant(Tenant.Kind.USER, user), new Principal.Origin("", "", "")),
+                        lease)
+                .toCompletableFuture();
 
         assertThatThrownBy(() -> {
                     while (true) {

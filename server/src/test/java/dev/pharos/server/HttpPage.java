@@ -9,12 +9,16 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 
 /** The response to an HTTP request to a member. */
-record HttpPage(int status, String body) {
+public record HttpPage(int status, String body) {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     static HttpPage get(LocalServer member, String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = HTTP.send(
-                HttpRequest.newBuilder(URI.create(member.clientUrl() + path)).build(), BodyHandlers.ofString());
+        return get(member.clientUrl() + path);
+    }
+
+    public static HttpPage get(String url) throws IOException, InterruptedException {
+        HttpResponse<String> response =
+                HTTP.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString());
         return new HttpPage(response.statusCode(), response.body());
     }
 

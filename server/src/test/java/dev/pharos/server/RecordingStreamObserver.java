@@ -41,7 +41,7 @@ public final class RecordingStreamObserver<T> implements StreamObserver<T> {
         return List.copyOf(received);
     }
 
-    boolean isDone() {
+    public boolean isDone() {
         return end.isDone();
     }
 

@@ -23,7 +23,15 @@ class WireArchitectureTest {
             .allow(PackageMap.ENTRANCE)
             .allow("value")
             .allow("error", PackageMap.ENTRANCE)
-            .allow("internal.*", "error", "value", "proto.mvccpb", "proto.etcdserverpb")
+            .allow(
+                    "internal.*",
+                    "error",
+                    "value",
+                    "proto.mvccpb",
+                    "proto.etcdserverpb",
+                    "proto.v3lockpb",
+                    "proto.v3electionpb",
+                    "proto.pharospb")
             .allow("registry", "value", "internal.*", PackageMap.ENTRANCE);
 
     @Test

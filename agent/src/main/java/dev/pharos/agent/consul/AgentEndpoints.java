@@ -13,16 +13,18 @@ import dev.pharos.agent.front.RefusedException;
 import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.wire.registry.DiscoveryKeys;
-import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The paths below {@code /v1/agent/}. A caller may change a service if its user could write the instance's key itself.
@@ -49,19 +51,19 @@ final class AgentEndpoints {
         String id = call.argument();
         CompletableFuture<?> written = switch (route) {
             case "service/register" -> register(call);
-            case "service/deregister/" -> {
-                local.find(id).ifPresent(entry -> requireWrite(call, entry.service()));
-                yield local.deregister(id);
-            }
+            case "service/deregister/" ->
+                choose(call, local.withId(id))
+                        .<CompletableFuture<?>>map(entry -> local.deregister(entry.key()))
+                        .orElse(DONE);
             case "service/maintenance/" -> {
                 require(!id.isEmpty(), "Missing service ID");
                 yield maintain(call, id);
             }
-            case "maintenance" -> maintain(call, LocalServices.NODE);
+            case "maintenance" -> maintain(call, "");
             case "check/register" -> registerCheck(call);
             case "check/deregister/" ->
-                local.ownerOf(id)
-                        .<CompletableFuture<?>>map(owner -> local.removeCheck(writable(call, owner), id))
+                choose(call, local.withCheck(id))
+                        .<CompletableFuture<?>>map(entry -> local.removeCheck(entry, id))
                         .orElse(DONE);
             case "check/update/" -> {
                 JsonFields update = call.body();
@@ -76,25 +78,33 @@ final class AgentEndpoints {
                 : written.thenCompose(done -> view.afterWrite()).thenCompose(seen -> DONE);
     }
 
-    /** @param service null for the node, whose checks count for all services */
-    private void requireWrite(ConsulRequest call, @Nullable ConsulService service) {
-        call.user()
-                .requireWrite(
-                        service == null
-                                ? KeyRange.prefix(Bytes.fromUtf8(keys.rootPrefix()))
-                                : KeyRange.single(Bytes.fromUtf8(keys.key(
-                                        service.name(),
-                                        DiscoveryKeys.KeyType.INSTANCE,
-                                        ConsulInstance.idInRegistry(local.node(), service.id())))));
+    /**
+     * Chooses the registration that a caller means among those that have an ID: its own, or else the only one that it may
+     * change. The node's checks count for all services, so they come first for whoever may change them.
+     */
+    private Optional<Entry> choose(ConsulRequest call, List<Entry> candidates) {
+        List<Entry> writable = candidates.stream()
+                .filter(entry -> call.user().rights().mayWrite(local.keysOf(entry.key())))
+                .toList();
+        if (writable.isEmpty()) {
+            candidates.forEach(entry -> call.user().requireWrite(local.keysOf(entry.key())));
+        }
+        Optional<Entry> own = writable.stream()
+                .filter(entry -> entry.service() == null
+                        || entry.owner().equals(call.user().name()))
+                .min(Comparator.comparing(Entry::key));
+        if (own.isEmpty() && writable.size() > 1) {
+            throw new RefusedException(
+                    409,
+                    "the users " + writable.stream().map(Entry::owner).toList()
+                            + " each have this ID on this agent; send the request as one of them");
+        }
+        return own.or(() -> writable.stream().findAny());
     }
 
-    private String writable(ConsulRequest call, String serviceId) {
-        requireWrite(
-                call,
-                local.find(serviceId)
-                        .orElseThrow(() -> unknownService(serviceId))
-                        .service());
-        return serviceId;
+    /** @param serviceId empty for the node */
+    private Entry writable(ConsulRequest call, String serviceId) {
+        return choose(call, local.withId(serviceId)).orElseThrow(() -> unknownService(serviceId));
     }
 
     private static RefusedException unknownService(String id) {
@@ -118,9 +128,8 @@ final class AgentEndpoints {
             String id = "service:" + service.id() + (given.size() > 1 ? ":" + (checks.size() + 1) : "");
             checks.add(CheckDefinition.parse(check, id, "Service '" + service.name() + "' check", false));
         }
-        requireWrite(call, service);
-        local.find(service.id()).ifPresent(before -> requireWrite(call, before.service()));
-        return local.register(service, checks, !call.flag("replace-existing-checks"));
+        call.user().requireWrite(local.keysOf(LocalServices.Key.of(service)));
+        return local.register(call.user(), service, checks, !call.flag("replace-existing-checks"));
     }
 
     private CompletableFuture<?> registerCheck(ConsulRequest call) {
@@ -134,25 +143,22 @@ final class AgentEndpoints {
     private CompletableFuture<?> maintain(ConsulRequest call, String id) {
         require(!call.text("enable").isEmpty(), "Missing value for enable");
         boolean isEnabled = call.flag("enable");
-        Check check = Check.maintenance(writable(call, id), call.text("reason"));
-        if (local.ownerOf(check.id()).isPresent() == isEnabled) {
+        Entry entry = writable(call, id);
+        Check check = Check.maintenance(id, call.text("reason"));
+        if (entry.checks().containsKey(check.id()) == isEnabled) {
             return DONE;
         }
-        return isEnabled ? local.addCheck(id, CheckDefinition.fixed(check)) : local.removeCheck(id, check.id());
+        return isEnabled ? local.addCheck(entry, CheckDefinition.fixed(check)) : local.removeCheck(entry, check.id());
     }
 
     /** Spring registers again when it gets this status and these words. */
     private CompletableFuture<?> report(ConsulRequest call, Health health, String output) {
         String id = call.argument();
-        boolean hasTtl = local.ownerOf(id)
-                .flatMap(owner -> local.find(writable(call, owner)))
-                .map(entry -> entry.checks().get(id))
-                .filter(check -> !check.ttl().isZero())
-                .isPresent();
-        if (!hasTtl) {
-            throw new RefusedException(500, "CheckID \"" + id + "\" does not have associated TTL");
-        }
-        return local.report(id, health, output);
+        Entry entry = choose(call, local.withCheck(id))
+                .filter(found ->
+                        !Objects.requireNonNull(found.checks().get(id)).ttl().isZero())
+                .orElseThrow(() -> new RefusedException(500, "CheckID \"" + id + "\" does not have associated TTL"));
+        return local.report(entry.key(), id, health, output);
     }
 
     Reply read(String route, ConsulRequest call) {
@@ -179,8 +185,7 @@ final class AgentEndpoints {
                         "ID",
                         CatalogQuery.SERVICE,
                         services(call).map(entry -> serviceOf(entry).toJson()));
-            case "checks" ->
-                byId(call, "CheckID", CatalogQuery.CHECK, readable(call).flatMap(entry -> checksOf(entry).stream()));
+            case "checks" -> byId(call, "CheckID", CatalogQuery.CHECK, distinctChecks(call));
             case "service/" -> {
                 if (call.request().parameter("hash").isPresent()) {
                     throw new RefusedException(
@@ -213,16 +218,34 @@ final class AgentEndpoints {
                 .build();
     }
 
+    /** Of several registrations with the same ID, a caller sees its own. */
     private Stream<Entry> readable(ConsulRequest call) {
-        return local.entries().stream()
-                .filter(entry -> entry.service() == null
-                        || call.user()
-                                .rights()
-                                .mayRead(keys.servicePrefix(entry.service().name())));
+        Map<String, Entry> byId = new TreeMap<>();
+        for (Entry entry : local.entries()) {
+            if (entry.service() == null
+                    || call.user()
+                            .rights()
+                            .mayRead(keys.servicePrefix(entry.key().name()))) {
+                byId.merge(
+                        entry.key().id(),
+                        entry,
+                        (first, next) -> next.owner().equals(call.user().name()) ? next : first);
+            }
+        }
+        return byId.values().stream();
     }
 
     private Stream<Entry> services(ConsulRequest call) {
         return readable(call).filter(entry -> entry.service() != null);
+    }
+
+    private Stream<JsonObject> distinctChecks(ConsulRequest call) {
+        Set<JsonElement> ids = new HashSet<>();
+        return readable(call)
+                .sorted(Comparator.comparing(entry -> entry.service() != null
+                        && !entry.owner().equals(call.user().name())))
+                .flatMap(entry -> checksOf(entry).stream())
+                .filter(check -> ids.add(check.get("CheckID")));
     }
 
     private static ConsulService serviceOf(Entry entry) {
@@ -265,7 +288,7 @@ final class AgentEndpoints {
     }
 
     private Health healthOf(Entry entry) {
-        return Stream.concat(entry.states().stream(), local.find(LocalServices.NODE).orElseThrow().states().stream())
+        return Stream.concat(entry.states().stream(), local.get(LocalServices.NODE).states().stream())
                 .map(Check::health)
                 .reduce(Health.PASSING, Health::orWorse);
     }

@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.pharos.agent.consul.ConsulInstance.Node;
 import dev.pharos.agent.consul.IndexedCatalog.Entry;
+import dev.pharos.agent.front.AnswerWriter;
 import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.client.internal.program.HttpService.Reply;
@@ -137,6 +138,17 @@ final class CatalogQuery {
         boolean hasNodes = call.request().parameters("node-meta").stream()
                 .allMatch(pair -> pair.matches("consul-network-segment:?"));
         List<Entry> entries = hasNodes ? entries(state).sorted(ORDER).toList() : List.of();
+        if (kind.isOfOneService()) {
+            return answer(entries, hasNodes, state);
+        }
+        return AnswerWriter.renderTruncating(
+                entries,
+                entry -> entry.source().service(),
+                entry -> health(entry).toString().length(),
+                listed -> answer(listed, hasNodes, state));
+    }
+
+    private Reply answer(List<Entry> entries, boolean hasNodes, IndexedCatalog.State state) {
         Map<String, Node> nodes = hasNodes && !kind.isOfOneService() ? nodesOf(entries, state) : Map.of();
         Stream<Entry> tagged = entries.stream().filter(this::hasTags);
         return switch (kind) {

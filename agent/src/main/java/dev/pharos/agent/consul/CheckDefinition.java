@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,11 +39,10 @@ import javax.net.ssl.SSLContext;
  *
  * @param json as it was registered; it may have secrets, so only the agent's own file gets it
  * @param ttl zero unless the program reports its own health
- * @param probe creates the probe of any other check
+ * @param probe what any other check calls
  * @param deregisterAfter zero for never
  */
-record CheckDefinition(
-        Check state, JsonObject json, Duration ttl, Optional<Supplier<HealthCheck>> probe, Duration deregisterAfter) {
+record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Target> probe, Duration deregisterAfter) {
     private static final List<String> TYPES = List.of("TTL", "HTTP", "TCP", "GRPC");
     private static final List<String> COMMANDS = List.of("Args", "ScriptArgs", "Script", "DockerContainerID", "Shell");
     private static final List<String> OTHER_TYPES = List.of("AliasService", "AliasNode", "H2PING", "UDP", "OSService");
@@ -54,6 +55,18 @@ record CheckDefinition(
 
     /** Each client has a thread, so the checks share them. Consul's checks follow redirects by default. */
     private static final Map<List<Boolean>, HttpClient> HTTP_CLIENTS = new ConcurrentHashMap<>();
+
+    /**
+     * What the agent calls for a check.
+     *
+     * @param onlyReads false for an HTTP request with a body, or with a method other than GET or HEAD
+     * @param check creates the check, given whether it may follow redirects
+     */
+    record Target(String host, boolean onlyReads, Function<Boolean, HealthCheck> check) {
+        private Target map(UnaryOperator<HealthCheck> change) {
+            return new Target(host, onlyReads, check.andThen(change));
+        }
+    }
 
     /** A check that never changes, such as that of maintenance. */
     static CheckDefinition fixed(Check state) {
@@ -111,7 +124,7 @@ record CheckDefinition(
         return check;
     }
 
-    private static Optional<Supplier<HealthCheck>> parseProbe(JsonFields fields, String type) {
+    private static Optional<Target> parseProbe(JsonFields fields, String type) {
         Duration interval = duration(fields, "Interval", Duration.ZERO);
         Duration timeout = duration(fields, "Timeout", DEFAULT_TIMEOUT);
         int rise = Math.max(1, (int) fields.number("SuccessBeforePassing", 1, MAX_THRESHOLD));
@@ -121,12 +134,11 @@ record CheckDefinition(
             return Optional.empty();
         }
         require(!interval.isZero(), "Invalid check: Interval must be > 0 for HTTP, TCP or GRPC checks");
-        Supplier<Probe> probe = type.equals("HTTP") ? http(fields) : connection(fields, type);
-        return Optional.of(() -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get())
-                .withInterval(Collections.max(List.of(interval, MIN_INTERVAL)))
+        Target target = type.equals("HTTP") ? http(fields) : connection(fields, type);
+        return Optional.of(target.map(check -> check.withInterval(Collections.max(List.of(interval, MIN_INTERVAL)))
                 .withTimeout(Collections.max(List.of(timeout, Duration.ofMillis(1))))
                 .withRise(rise)
-                .withFall(fall));
+                .withFall(fall)));
     }
 
     /** A number counts in nanoseconds. */
@@ -147,7 +159,7 @@ record CheckDefinition(
                 400, "Request decode failed: " + name + " must be a duration such as 10s, not \"" + text + "\"");
     }
 
-    private static Supplier<Probe> http(JsonFields fields) {
+    private static Target http(JsonFields fields) {
         try {
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(fields.text("HTTP")))
                     .method(fields.text("Method", "GET"), HttpRequest.BodyPublishers.ofString(fields.text("Body")));
@@ -157,10 +169,18 @@ record CheckDefinition(
             }
             headers.json().keySet().forEach(name -> headers.texts(name).forEach(value -> request.header(name, value)));
             HttpRequest built = request.build();
-            List<Boolean> choices = List.of(fields.flag("DisableRedirects"), fields.flag("TLSSkipVerify"));
-            return () -> HttpProbe.of(built)
-                    .withClient(HTTP_CLIENTS.computeIfAbsent(
-                            choices, first -> newHttpClient(choices.get(0), choices.get(1))));
+            boolean isDirect = fields.flag("DisableRedirects");
+            boolean trustsAll = fields.flag("TLSSkipVerify");
+            return new Target(
+                    built.uri().getHost().replaceAll("^\\[|]$", ""),
+                    List.of("GET", "HEAD").contains(built.method())
+                            && fields.text("Body").isEmpty(),
+                    mayRedirect -> HealthCheck.of(
+                            "http",
+                            HttpProbe.of(built)
+                                    .withClient(HTTP_CLIENTS.computeIfAbsent(
+                                            List.of(isDirect || !mayRedirect, trustsAll),
+                                            choices -> newHttpClient(choices.get(0), choices.get(1))))));
         } catch (IllegalArgumentException invalid) {
             throw new RefusedException(
                     400, "Invalid check: its URL, method or headers can't be used: " + invalid.getMessage());
@@ -182,18 +202,22 @@ record CheckDefinition(
         }
     }
 
-    private static Supplier<Probe> connection(JsonFields fields, String type) {
+    private static Target connection(JsonFields fields, String type) {
         Matcher target = TARGET.matcher(fields.text(type));
         require(
                 target.matches() && Integer.parseInt(target.group(2)) <= 65_535,
                 "Invalid check: " + type + " must be HOST:PORT");
         String host = target.group(1).isEmpty() ? "localhost" : target.group(1);
         int port = Integer.parseInt(target.group(2));
-        if (type.equals("TCP")) {
-            return () -> new TcpProbe(host, port);
-        }
+        Supplier<Probe> probe = type.equals("TCP")
+                ? () -> new TcpProbe(host, port)
+                : grpc(fields, host, port, Objects.requireNonNullElse(target.group(3), ""));
+        return new Target(host, true, mayRedirect -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get()));
+    }
+
+    private static Supplier<Probe> grpc(JsonFields fields, String host, int port, String service) {
         GrpcProbe plain = GrpcProbe.of("dns:///" + NetUtil.toSocketAddressString(host, port));
-        String service = Objects.requireNonNullElse(target.group(3), "");
+
         if (!fields.flag("GRPCUseTLS")) {
             return () -> plain.withService(service);
         }

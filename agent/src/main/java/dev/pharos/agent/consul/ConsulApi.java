@@ -21,8 +21,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -50,6 +52,8 @@ public final class ConsulApi implements HttpService.Handler {
                     + "|operator|partitions?|peerings?|query|session|snapshot|txn)(/.*)?");
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final long STATUS_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long REVIEW_SECONDS = 5;
 
     /** @param path one that ends with a slash takes an argument */
     private record Route(String path, List<String> methods, Function<ConsulRequest, CompletableFuture<Reply>> action) {
@@ -81,6 +85,8 @@ public final class ConsulApi implements HttpService.Handler {
         this.parked = new ParkedQueries(front.loop());
         front.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
         front.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
+        Future<?> unused = front.loop()
+                .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);
         GuardedView view = catalog(front.registry().site()).view();
         AgentEndpoints agent = new AgentEndpoints(local, front.registry().keys(), view);
         KeyEndpoints keys = new KeyEndpoints(front, parked, view);
@@ -98,6 +104,25 @@ public final class ConsulApi implements HttpService.Handler {
                 "GET",
                 "agent/" + path,
                 call -> onAgent(call, () -> CompletableFuture.completedFuture(agent.read(path, call)))));
+    }
+
+    /** Only a rejection by the cluster ends a registration. An outage or an overload does not. */
+    private void reviewOwners() {
+        Future<?> unused = CompletableFuture.supplyAsync(local::tokens, local.thread())
+                .thenAcceptAsync(tokens -> tokens.forEach(this::reviewOwner), front.loop());
+    }
+
+    private void reviewOwner(String token) {
+        Future<?> unused = front.userOf(token)
+                .whenCompleteAsync(
+                        (user, failure) -> {
+                            if (failure == null
+                                    || (CompletionCause.of(failure) instanceof RefusedException refused
+                                            && refused.status() == 401)) {
+                                local.review(token, Optional.ofNullable(user));
+                            }
+                        },
+                        local.thread());
     }
 
     private void route(String methods, String path, Function<ConsulRequest, CompletableFuture<Reply>> action) {

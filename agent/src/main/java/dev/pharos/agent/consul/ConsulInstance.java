@@ -38,6 +38,9 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
 
     private static final int MAX_WEIGHT = 10_000;
 
+    /** Those of the instance and of its node. Lists repeat the tags for each one. */
+    private static final int MAX_CHECKS = 2 * LocalServices.MAX_CHECKS_OF_INSTANCE;
+
     /** A machine. Instances that don't name theirs each get one that is called like their host. */
     record Node(String name, String address, String site) {
         static final Map<String, String> META = Map.of("consul-network-segment", "");
@@ -173,6 +176,7 @@ record ConsulInstance(Node node, ConsulService service, List<Check> checks) {
                                     .map(Check::fromStored)
                                     .toList()))
                     .filter(registered -> registered.service.name().equals(instance.service())
+                            && registered.checks.size() <= MAX_CHECKS
                             && registered.checks.stream()
                                     .allMatch(check -> check.isPossibleFor(registered.service.id())));
         } catch (RefusedException malformed) {

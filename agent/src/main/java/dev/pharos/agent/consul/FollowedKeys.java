@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pharos.agent.front.Front;
 import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.User;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
@@ -16,15 +17,13 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.budget.FairQueue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -102,17 +101,17 @@ final class FollowedKeys {
     private final Cache<Selection, Follower> followers;
 
     /** Each client's turn comes in order, so one user's reads don't hold up those of the others. */
-    private final Map<Client, Queue<Follower>> waiting = new LinkedHashMap<>();
+    private final FairQueue<Client, Follower> waiting = new FairQueue<>();
 
     private int runningReads;
 
     /** @param view tells whether the cluster is away */
-    FollowedKeys(ScheduledExecutorService loop, ParkedQueries parked, GuardedView view) {
-        this.loop = loop;
+    FollowedKeys(Front front, ParkedQueries parked, GuardedView view) {
+        this.loop = front.loop();
         this.parked = parked;
         this.view = view;
         this.followers = Caffeine.newBuilder()
-                .maximumWeight(Runtime.getRuntime().maxMemory() / 8)
+                .maximumWeight(AgentMemoryPlan.FOLLOWED_KEY_BYTES)
                 .<Selection, Follower>weigher((selection, follower) ->
                         FOLLOWER_BYTES + (follower.listing == null ? 0 : follower.listing.bytes()))
                 .expireAfterAccess(MAX_UNUSED)
@@ -120,6 +119,10 @@ final class FollowedKeys {
                 .<Selection, Follower>evictionListener(
                         (selection, follower, cause) -> loop.execute(Objects.requireNonNull(follower)::forget))
                 .build();
+        front.measure(
+                "followed-keys",
+                AgentMemoryPlan.FOLLOWED_KEY_BYTES,
+                () -> followers.policy().eviction().orElseThrow().weightedSize().orElseThrow());
     }
 
     /** Reads a key and its flags, or a prefix. */
@@ -155,12 +158,10 @@ final class FollowedKeys {
     }
 
     private void startReads() {
-        while (runningReads < MAX_RUNNING_READS && !waiting.isEmpty()) {
-            Client client = waiting.keySet().iterator().next();
-            Queue<Follower> queue = Objects.requireNonNull(waiting.remove(client));
-            Follower follower = queue.remove();
-            if (!queue.isEmpty()) {
-                waiting.put(client, queue);
+        while (runningReads < MAX_RUNNING_READS) {
+            Follower follower = waiting.poll();
+            if (follower == null) {
+                return;
             }
             follower.startRead();
         }
@@ -281,8 +282,7 @@ final class FollowedKeys {
         }
 
         private void enqueue() {
-            waiting.computeIfAbsent(selection.client(), first -> new ArrayDeque<>())
-                    .add(this);
+            waiting.add(selection.client(), this);
             startReads();
         }
 

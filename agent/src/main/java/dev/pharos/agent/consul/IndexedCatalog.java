@@ -71,6 +71,9 @@ final class IndexedCatalog {
 
     private final ParkedQueries parked;
     private final GuardedView view;
+    /** The service that has an ID on a node, by the node's name and the ID. */
+    private final Map<List<String>, String> claims = new HashMap<>();
+
     private State state;
 
     IndexedCatalog(String site, Front front, ParkedQueries parked) {
@@ -153,6 +156,8 @@ final class IndexedCatalog {
     }
 
     private Service update(Service before, List<ServiceSnapshot> spellings, long index) {
+        Stream.concat(before.all().stream(), before.own().stream())
+                .forEach(entry -> claims.remove(placeOf(entry.shown())));
         List<Entry> all = entries(spellings.stream(), before.all(), index);
         List<Entry> own =
                 spellings.stream().allMatch(snapshot -> snapshot.sites().isEmpty()) && before.own() == before.all()
@@ -196,14 +201,34 @@ final class IndexedCatalog {
 
     private Entry entry(ServiceInstance instance, int unit, @Nullable Entry old, long index) {
         if (old != null && old.source().equals(instance) && old.unit() == unit) {
+            claims.put(placeOf(old.shown()), instance.service());
             return old;
         }
-        ConsulInstance shown = ConsulInstance.of(instance, state.site(), unit);
+        ConsulInstance shown = claim(ConsulInstance.of(instance, state.site(), unit), instance.service());
         return new Entry(
                 instance,
                 unit,
                 shown,
                 old == null ? index : old.createIndex(),
                 old != null && old.shown().equals(shown) ? old.modifyIndex() : index);
+    }
+
+    /**
+     * Clients such as Fabio identify an instance by its node and ID, and any service can name any node and ID. So if
+     * another service has them already, the ID is followed by the name of its own service.
+     */
+    private ConsulInstance claim(ConsulInstance wanted, String name) {
+        ConsulInstance shown = wanted;
+        while (!claims.computeIfAbsent(placeOf(shown), free -> name).equals(name)) {
+            ConsulService service = shown.service();
+            String id = service.id() + "/" + name;
+            shown = new ConsulInstance(
+                    shown.node(), service.with(id, service.address(), service.weights()), shown.checks());
+        }
+        return shown;
+    }
+
+    private static List<String> placeOf(ConsulInstance shown) {
+        return List.of(GuardedView.fold(shown.node().name()), shown.service().id());
     }
 }

@@ -40,7 +40,7 @@ final class KeyEndpoints {
     KeyEndpoints(Front front, ParkedQueries parked, GuardedView view) {
         this.front = front;
         this.view = view;
-        this.followed = new FollowedKeys(front.loop(), parked, view);
+        this.followed = new FollowedKeys(front, parked, view);
     }
 
     CompletableFuture<Reply> handle(ConsulRequest call, String site) {

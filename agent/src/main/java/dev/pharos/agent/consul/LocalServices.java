@@ -4,36 +4,45 @@ import static dev.pharos.agent.consul.PublishedInstances.UNCHANGED;
 import static dev.pharos.agent.front.JsonBuilder.object;
 import static dev.pharos.agent.front.RefusedException.require;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Table;
+import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.agent.consul.ConsulInstance.Node;
 import dev.pharos.agent.front.JsonFields;
 import dev.pharos.agent.front.RefusedException;
+import dev.pharos.agent.front.User;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.FlapDampingOptions;
 import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.discovery.health.probe.ProbeResult;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
+import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HexFormat;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -43,30 +52,32 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The services that were registered with this agent. It runs their checks, keeps them in the registry, and has a file
- * for each, so they outlast a restart. The node's own checks belong to the service with the empty id.
+ * for each, so they outlast a restart. The node's own checks belong to the service with the empty name and ID.
+ *
+ * <p>Each registration has an owner, the user that made it. The agent stores the owner's token, writes the instance with
+ * it, and drops the registration when the token no longer allows that. The IDs of services and checks are unique for
+ * each owner, so no user can take an ID away from another.
  *
  * <p>All methods must be called on its {@link #thread}, unless they say otherwise.
  */
 // The ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class LocalServices implements AutoCloseable {
-    static final String NODE = "";
+    static final Key NODE = new Key("", "");
 
     private static final System.Logger LOG = System.getLogger(LocalServices.class.getName());
-    private static final int MAX_CHECKS_OF_INSTANCE = 16;
+    static final int MAX_CHECKS_OF_INSTANCE = 16;
 
     /** The instances of one service may use half of these, so its user can't take all. Each probe needs a thread. */
     private static final int MAX_INSTANCES = 10_000;
 
     private static final int MAX_PROBES = 1000;
-
-    /** The agent has each registration in many forms. */
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
     /** Leaves room for the node's checks, and for the checks' output. */
     private static final int MAX_STORED_LENGTH = 16 << 10;
@@ -81,8 +92,47 @@ public final class LocalServices implements AutoCloseable {
      */
     public record Place(String node, String address, String site, String zone, Path folder) {}
 
-    /** @param service null for the node */
-    record Entry(@Nullable ConsulService service, SortedMap<String, CheckDefinition> checks) {
+    /**
+     * The agent's connections to the cluster.
+     *
+     * @param own writes the registrations that were made while the cluster had no users
+     * @param forCallers carries the calls of the owners of all others
+     */
+    public record Clients(DiscoveryClient own, Client forCallers, DiscoveryKeys keys) {}
+
+    /** Identifies a registration, as its key in the registry does. */
+    record Key(String name, String id) implements Comparable<Key> {
+        static Key of(ConsulService service) {
+            return new Key(service.name(), service.id());
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            return id.equals(other.id) ? name.compareTo(other.name) : id.compareTo(other.id);
+        }
+    }
+
+    /**
+     * A registration.
+     *
+     * @param service null for the node
+     * @param token of the owner, as {@code NAME:PASSWORD}; empty for the node, and if the cluster had no users
+     */
+    record Entry(@Nullable ConsulService service, SortedMap<String, CheckDefinition> checks, String token) {
+        Key key() {
+            return service == null ? NODE : Key.of(service);
+        }
+
+        String owner() {
+            return token.split(":", 2)[0];
+        }
+
+        /** Leaves out the password. */
+        @Override
+        public String toString() {
+            return key().toString();
+        }
+
         List<Check> states() {
             return checks.values().stream().map(CheckDefinition::state).toList();
         }
@@ -107,19 +157,21 @@ public final class LocalServices implements AutoCloseable {
         private Entry change(Consumer<Map<String, CheckDefinition>> change) {
             SortedMap<String, CheckDefinition> changed = new TreeMap<>(checks);
             change.accept(changed);
-            return new Entry(service, changed);
+            return new Entry(service, changed, token);
         }
     }
 
+    private record CheckKey(Key service, String id) {}
+
     /** The timers and the probe of a check. */
     private static final class Runner {
-        final String serviceId;
+        final CheckKey check;
         Optional<HealthMonitor> monitor = Optional.empty();
         Future<?> expiry = UNCHANGED;
         Future<?> removal = UNCHANGED;
 
-        Runner(String serviceId) {
-            this.serviceId = serviceId;
+        Runner(CheckKey check) {
+            this.check = check;
         }
 
         void stop() {
@@ -131,33 +183,44 @@ public final class LocalServices implements AutoCloseable {
 
     private final Node node;
     private final Place place;
+    private final CheckPolicy policy;
+    private final DiscoveryKeys keys;
     private final PublishedInstances published;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("consul-services", true));
-    private final SortedMap<String, Entry> entries = new TreeMap<>(Map.of(NODE, new Entry(null, new TreeMap<>())));
-    private final Map<String, Runner> runners = new HashMap<>();
+    private final NavigableMap<Key, Entry> entries = new TreeMap<>(Map.of(NODE, new Entry(null, new TreeMap<>(), "")));
+
+    /** By the ID of the check, and then by its service. */
+    private final Table<String, Key, Runner> runners = HashBasedTable.create();
+
+    /** The registrations whose owners lacked the permission at the last review. */
+    private final Set<Key> doubted = new HashSet<>();
 
     /**
      * Registers the services of the last run again. Their checks start with their last states.
      *
      * @param background deregisters instances, which blocks
      */
-    public LocalServices(Place place, DiscoveryClient discovery, FailingInstances failing, Executor background)
+    public LocalServices(
+            Place place, CheckPolicy policy, Clients clients, FailingInstances failing, Executor background)
             throws IOException {
         this.node = new Node(place.node(), place.address(), place.site());
         this.place = place;
-        this.published = new PublishedInstances(discovery, failing, background, thread);
+        this.policy = policy;
+        this.keys = clients.keys();
+        this.published = new PublishedInstances(clients, failing, background, thread);
         thread.setRemoveOnCancelPolicy(true);
-        List<Entry> saved = new ArrayList<>();
+        List<Entry> saved;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(place.folder(), "[!.]*.json")) {
-            files.forEach(file -> read(file).ifPresent(saved::add));
+            saved = Lists.newArrayList(files).stream()
+                    .flatMap(file -> read(file).stream())
+                    .toList();
         }
         // The node comes first, so that no instance leaves its maintenance for a moment.
-        saved.sort(Comparator.comparing(Entry::name));
-        saved.forEach(entry -> thread.execute(() -> apply(entry.service == null ? NODE : entry.service.id(), entry)));
+        saved.stream().sorted(Comparator.comparing(Entry::key)).forEach(entry -> thread.execute(() -> apply(entry)));
     }
 
-    private static Optional<Entry> read(Path file) {
+    private Optional<Entry> read(Path file) {
         try {
             JsonFields fields = new JsonFields(
                     JsonParser.parseString(Files.readString(file)).getAsJsonObject());
@@ -165,8 +228,11 @@ public final class LocalServices implements AutoCloseable {
             fields.objects("Checks").stream()
                     .map(CheckDefinition::fromStored)
                     .forEach(check -> checks.put(check.state().id(), check));
-            return Optional.of(
-                    new Entry(fields.has("Service") ? ConsulService.parse(fields.object("Service")) : null, checks));
+            ConsulService service = fields.has("Service") ? ConsulService.parse(fields.object("Service")) : null;
+            Entry entry = new Entry(service, checks, fields.text("Token"));
+            Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
+            requireAllowedChecks(entry);
+            return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -196,29 +262,52 @@ public final class LocalServices implements AutoCloseable {
         return entries.values();
     }
 
-    Optional<Entry> find(String serviceId) {
-        return Optional.ofNullable(entries.get(serviceId));
+    Entry get(Key key) {
+        return Objects.requireNonNull(entries.get(key));
     }
 
-    /** Returns the id of the service that has a check. */
-    Optional<String> ownerOf(String checkId) {
-        return Optional.ofNullable(runners.get(checkId)).map(runner -> runner.serviceId);
+    /** Returns the registrations of all owners that have an ID; only the node for the empty one. */
+    List<Entry> withId(String id) {
+        return entries.tailMap(new Key("", id)).values().stream()
+                .takeWhile(entry -> entry.key().id().equals(id))
+                .toList();
+    }
+
+    /** Returns the registrations of all owners that have a check with an ID. */
+    List<Entry> withCheck(String checkId) {
+        return runners.row(checkId).keySet().stream().map(this::get).toList();
+    }
+
+    /** Returns the keys that a user must be allowed to write in order to change a registration. */
+    KeyRange keysOf(Key key) {
+        return key.equals(NODE)
+                ? KeyRange.prefix(Bytes.fromUtf8(keys.rootPrefix()))
+                : KeyRange.single(Bytes.fromUtf8(keys.key(
+                        key.name(), DiscoveryKeys.KeyType.INSTANCE, ConsulInstance.idInRegistry(node, key.id()))));
     }
 
     /**
-     * Registers a service. Like the other changes, it is on disk on return. {@link PublishedInstances} describes the
-     * future.
+     * Registers a service, and makes the caller its owner. Like the other changes, it is on disk on return. {@link
+     * PublishedInstances} describes the future.
      *
      * @param keepsOthers whether the checks of an earlier registration stay
      */
-    CompletableFuture<?> register(ConsulService service, List<CheckDefinition> checks, boolean keepsOthers) {
-        Entry before = entries.getOrDefault(service.id(), new Entry(service, new TreeMap<>()));
-        return commit(service.id(), new Entry(service, before.checks()).change(all -> {
-                    all.values()
-                            .removeIf(check ->
-                                    !keepsOthers && !check.state().type().equals(Check.MAINTENANCE));
-                    checks.forEach(check -> all.put(check.state().id(), withStateFrom(before, check)));
-                }));
+    CompletableFuture<?> register(
+            User caller, ConsulService service, List<CheckDefinition> checks, boolean keepsOthers) {
+        Optional<Entry> renamed = withId(service.id()).stream()
+                .filter(entry ->
+                        entry.owner().equals(caller.name()) && !entry.name().equals(service.name()))
+                .findAny();
+        Entry before = Optional.ofNullable(entries.get(Key.of(service)))
+                .or(() -> renamed)
+                .orElse(new Entry(service, new TreeMap<>(), ""));
+        Entry next = new Entry(service, before.checks(), caller.token()).change(all -> {
+            all.values().removeIf(check -> !keepsOthers && !check.state().type().equals(Check.MAINTENANCE));
+            checks.forEach(check -> all.put(check.state().id(), withStateFrom(before, check)));
+        });
+        CompletableFuture<?> written = commit(next);
+        renamed.ifPresent(old -> deregister(old.key()));
+        return written;
     }
 
     private static CheckDefinition withStateFrom(Entry before, CheckDefinition check) {
@@ -229,34 +318,46 @@ public final class LocalServices implements AutoCloseable {
                         check.state().with(old.state().health(), old.state().output()));
     }
 
-    CompletableFuture<?> addCheck(String serviceId, CheckDefinition check) {
-        Entry before = find(serviceId).orElseThrow();
-        return commit(serviceId, before.change(all -> all.put(check.state().id(), withStateFrom(before, check))));
+    CompletableFuture<?> addCheck(Entry before, CheckDefinition check) {
+        return commit(before.change(all -> all.put(check.state().id(), withStateFrom(before, check))));
     }
 
-    CompletableFuture<?> removeCheck(String serviceId, String checkId) {
-        return commit(serviceId, find(serviceId).orElseThrow().change(all -> all.remove(checkId)));
+    CompletableFuture<?> removeCheck(Entry before, String checkId) {
+        return commit(before.change(all -> all.remove(checkId)));
     }
 
-    private CompletableFuture<?> commit(String id, Entry next) {
-        requireRoom(id, next);
+    private CompletableFuture<?> commit(Entry next) {
+        requireAllowedChecks(next);
+        requireRoom(next);
         try {
-            save(id, next);
+            save(next);
         } catch (IOException failure) {
             throw unsaved(failure);
         }
-        return apply(id, next);
+        return apply(next);
     }
 
     private static RefusedException unsaved(IOException failure) {
         return new RefusedException(500, "can't save the change in the agent's --data-dir: " + failure);
     }
 
-    private void requireRoom(String id, Entry next) {
-        next.checks()
-                .keySet()
-                .forEach(check -> require(
-                        ownerOf(check).orElse(id).equals(id), "Invalid check: another service has the ID " + check));
+    private void requireAllowedChecks(Entry entry) {
+        String host = entry.service == null ? "" : entry.service.address().host();
+        entry.checks()
+                .values()
+                .forEach(check -> check.probe()
+                        .ifPresent(target ->
+                                policy.require(target, host.isEmpty() ? node.address() : host, node.address())));
+    }
+
+    private void requireRoom(Entry next) {
+        for (String check : next.checks().keySet()) {
+            require(
+                    withCheck(check).stream()
+                            .noneMatch(other -> other.owner().equals(next.owner())
+                                    && !other.key().id().equals(next.key().id())),
+                    "Invalid check: another service has the ID " + check);
+        }
         require(
                 next.checks().size() <= MAX_CHECKS_OF_INSTANCE,
                 "Invalid check: a service may have " + MAX_CHECKS_OF_INSTANCE);
@@ -268,7 +369,8 @@ public final class LocalServices implements AutoCloseable {
         if (next.service != null && !published.has(next.service)) {
             requireShare("instances", published.count(next.name()) + 1, published.count() + 1, MAX_INSTANCES);
         }
-        long probes = next.probes() - find(id).map(Entry::probes).orElse(0L);
+        Optional<Entry> before = Optional.ofNullable(entries.get(next.key()));
+        long probes = next.probes() - before.map(Entry::probes).orElse(0L);
         if (probes > 0) {
             requireShare(
                     "checks that it runs itself",
@@ -276,16 +378,13 @@ public final class LocalServices implements AutoCloseable {
                     probes + probes(entry -> true),
                     MAX_PROBES);
         }
-        int growth = length
-                - find(id).filter(old -> old.name().equals(next.name()))
-                        .map(Entry::length)
-                        .orElse(0);
+        int growth = length - before.map(Entry::length).orElse(0);
         if (next.service != null && growth > 0) {
             requireShare(
                     "bytes of registrations",
                     growth + published.bytes(next.name()),
                     growth + published.bytes(),
-                    MAX_BYTES);
+                    AgentMemoryPlan.REGISTRATION_BYTES);
         }
     }
 
@@ -312,46 +411,48 @@ public final class LocalServices implements AutoCloseable {
                 .build();
     }
 
-    private void save(String id, Entry entry) throws IOException {
-        DurableFiles.replace(fileOf(id), toJson(entry).toString());
+    private void save(Entry entry) throws IOException {
+        JsonObject json = toJson(entry);
+        json.addProperty("Token", entry.token());
+        DurableFiles.replace(fileOf(entry.key()), json.toString());
     }
 
-    private Path fileOf(String id) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
-            return place.folder().resolve(HexFormat.of().formatHex(hash) + ".json");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+    private Path fileOf(Key key) {
+        return place.folder()
+                .resolve(Hashing.sha256().hashString(key.name() + "/" + key.id(), StandardCharsets.UTF_8) + ".json");
     }
 
     /** A check that is defined as before goes on, so that a program can't stop its timers by registering often. */
-    private CompletableFuture<?> apply(String id, Entry next) {
-        Entry before = Objects.requireNonNullElse(entries.put(id, next), new Entry(null, new TreeMap<>()));
-        before.checks().forEach((checkId, check) -> {
-            CheckDefinition now = next.checks().get(checkId);
-            if (now == null || !now.json().equals(check.json())) {
-                Objects.requireNonNull(runners.remove(checkId)).stop();
-            }
-        });
-        next.checks().values().forEach(check -> {
-            Runner runner = runners.computeIfAbsent(check.state().id(), first -> start(id, check));
-            restartTimers(runner, check);
-        });
-        if (before.service != null && !before.name().equals(next.name())) {
-            published.remove(before.service);
+    private CompletableFuture<?> apply(Entry next) {
+        Key key = next.key();
+        Entry before = entries.put(key, next);
+        if (before != null) {
+            before.checks().forEach((checkId, check) -> {
+                CheckDefinition now = next.checks().get(checkId);
+                if (now == null || !now.json().equals(check.json())) {
+                    Objects.requireNonNull(runners.remove(checkId, key)).stop();
+                }
+            });
         }
-        return publish(id);
+        next.checks()
+                .forEach((checkId, check) -> restartTimers(
+                        runners.row(checkId).computeIfAbsent(key, first -> start(new CheckKey(key, checkId), check)),
+                        check));
+        return publish(key);
     }
 
-    private Runner start(String serviceId, CheckDefinition check) {
-        Runner runner = new Runner(serviceId);
-        String id = check.state().id();
+    private Runner start(CheckKey key, CheckDefinition check) {
+        Runner runner = new Runner(key);
         runner.monitor = check.probe()
-                .map(probe -> HealthMonitor.start(id, FlapDampingOptions.disabled(), List.of(probe.get())));
+                .map(target -> target.check().apply(policy.followsRedirects()))
+                .map(probe -> HealthMonitor.start(key.id(), FlapDampingOptions.disabled(), List.of(probe)));
         runner.monitor.ifPresent(monitor -> monitor.addListener(state -> thread.execute(() -> {
-            if (runners.get(id) == runner) {
-                report(id, state.health(), state.checks().get(0).effective().reason());
+            if (runners.get(key.id(), key.service()) == runner) {
+                report(
+                        key.service(),
+                        key.id(),
+                        state.health(),
+                        state.checks().get(0).effective().reason());
             }
         })));
         return runner;
@@ -360,35 +461,32 @@ public final class LocalServices implements AutoCloseable {
     private void restartTimers(Runner runner, CheckDefinition check) {
         if (!check.ttl().isZero()) {
             runner.expiry.cancel(false);
-            runner.expiry = thread.schedule(
-                    () -> expire(runner, check.state().id()), check.ttl().toNanos(), TimeUnit.NANOSECONDS);
+            runner.expiry = thread.schedule(() -> expire(runner), check.ttl().toNanos(), TimeUnit.NANOSECONDS);
         }
         timeRemoval(runner, check);
     }
 
     private void timeRemoval(Runner runner, CheckDefinition check) {
+        Key service = runner.check.service();
         if (check.state().health() != Health.FAILING) {
             runner.removal.cancel(false);
-        } else if (runner.removal.isDone() && !check.deregisterAfter().isZero() && !runner.serviceId.equals(NODE)) {
+        } else if (runner.removal.isDone() && !check.deregisterAfter().isZero() && !service.equals(NODE)) {
             runner.removal = thread.schedule(
-                    () -> {
-                        LOG.log(
-                                System.Logger.Level.WARNING,
-                                "deregistering {0}: its check {1} was critical for too long",
-                                runner.serviceId,
-                                check.state().id());
-                        deregister(runner.serviceId);
-                    },
+                    () -> drop(service, "its check " + check.state().id() + " was critical for too long"),
                     check.deregisterAfter().toMillis(),
                     TimeUnit.MILLISECONDS);
         }
     }
 
-    private void expire(Runner runner, String checkId) {
-        String output = definition(runner, checkId).state().output();
+    private void drop(Key service, String reason) {
+        LOG.log(System.Logger.Level.WARNING, "deregistering {0} of {1}: {2}", service.id(), service.name(), reason);
+        deregister(service);
+    }
+
+    private void expire(Runner runner) {
+        String output = definition(runner).state().output();
         setState(
                 runner,
-                checkId,
                 Health.FAILING,
                 "TTL expired"
                         + (output.isEmpty() || output.startsWith("TTL expired")
@@ -396,67 +494,104 @@ public final class LocalServices implements AutoCloseable {
                                 : " (last output before timeout follows): " + output));
     }
 
-    private CheckDefinition definition(Runner runner, String checkId) {
-        return Objects.requireNonNull(
-                find(runner.serviceId).orElseThrow().checks().get(checkId));
+    private CheckDefinition definition(Runner runner) {
+        return Objects.requireNonNull(get(runner.check.service()).checks().get(runner.check.id()));
     }
 
     /** Takes a result of a check that exists. Only a change of its health is written. */
-    CompletableFuture<?> report(String checkId, Health health, String output) {
-        Runner runner = Objects.requireNonNull(runners.get(checkId));
-        CompletableFuture<?> written = setState(runner, checkId, health, output);
-        restartTimers(runner, definition(runner, checkId));
+    CompletableFuture<?> report(Key service, String checkId, Health health, String output) {
+        Runner runner = Objects.requireNonNull(runners.get(checkId, service));
+        CompletableFuture<?> written = setState(runner, health, output);
+        restartTimers(runner, definition(runner));
         return written;
     }
 
-    private CompletableFuture<?> setState(Runner runner, String checkId, Health health, String output) {
-        CheckDefinition before = definition(runner, checkId);
+    private CompletableFuture<?> setState(Runner runner, Health health, String output) {
+        CheckKey key = runner.check;
+        CheckDefinition before = definition(runner);
         CheckDefinition after = before.with(before.state().with(health, output));
-        Entry next = find(runner.serviceId).orElseThrow().change(all -> all.put(checkId, after));
-        entries.put(runner.serviceId, next);
+        Entry next = get(key.service()).change(all -> all.put(key.id(), after));
+        entries.put(key.service(), next);
         if (before.state().health() == health) {
             return UNCHANGED;
         }
         timeRemoval(runner, after);
-        CompletableFuture<?> written = publish(runner.serviceId);
+        CompletableFuture<?> written = publish(key.service());
         try {
-            save(runner.serviceId, next);
+            save(next);
         } catch (IOException failure) {
-            LOG.log(System.Logger.Level.WARNING, "can''t save the state of the check {0}: {1}", checkId, failure);
+            LOG.log(System.Logger.Level.WARNING, "can''t save the state of the check {0}: {1}", key.id(), failure);
         }
         return written;
     }
 
-    private CompletableFuture<?> publish(String id) {
-        Entry entry = find(id).orElseThrow();
+    private CompletableFuture<?> publish(Key key) {
+        Entry entry = get(key);
         if (entry.service == null) {
             return CompletableFuture.allOf(entries.keySet().stream()
                     .filter(other -> !other.equals(NODE))
                     .map(this::publish)
                     .toArray(CompletableFuture<?>[]::new));
         }
-        List<Check> checks = Stream.concat(find(NODE).orElseThrow().states().stream(), entry.states().stream())
+        List<Check> checks = Stream.concat(get(NODE).states().stream(), entry.states().stream())
                 .map(check -> check.with(check.health(), new ProbeResult(check.health(), check.output()).reason()))
                 .toList();
-        return published.put(new ConsulInstance(node, entry.service, checks), place.zone());
+        return published.put(new ConsulInstance(node, entry.service, checks), place.zone(), entry.token());
     }
 
-    CompletableFuture<?> deregister(String id) {
-        Entry entry = entries.get(id);
+    CompletableFuture<?> deregister(Key key) {
+        Entry entry = entries.get(key);
         if (entry == null || entry.service == null) {
             return UNCHANGED;
         }
         try {
-            Files.deleteIfExists(fileOf(id));
+            Files.deleteIfExists(fileOf(key));
             DurableFiles.syncFolder(place.folder());
         } catch (IOException failure) {
             throw unsaved(failure);
         }
-        entries.remove(id);
+        entries.remove(key);
+        doubted.remove(key);
         entry.checks()
                 .keySet()
-                .forEach(check -> Objects.requireNonNull(runners.remove(check)).stop());
+                .forEach(check ->
+                        Objects.requireNonNull(runners.remove(check, key)).stop());
         return published.remove(entry.service);
+    }
+
+    /** Returns the tokens of all owners. */
+    Set<String> tokens() {
+        return entries.values().stream()
+                .map(Entry::token)
+                .filter(token -> !token.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Drops the registrations that a token no longer allows. That takes two reviews in a row, because an operator who
+     * replaces a role may revoke the old one first.
+     *
+     * @param user empty if the cluster rejects the token
+     */
+    void review(String token, Optional<User> user) {
+        boolean hasDropped = false;
+        for (Entry entry : entries.values().stream()
+                .filter(each -> each.token().equals(token))
+                .toList()) {
+            Key key = entry.key();
+            if (user.filter(owner -> owner.rights().mayWrite(keysOf(key))).isPresent()) {
+                doubted.remove(key);
+            } else if (!doubted.add(key)) {
+                hasDropped = true;
+                drop(
+                        key,
+                        "its owner " + entry.owner()
+                                + (user.isEmpty() ? " was deleted or has a new password" : " may no longer write it"));
+            }
+        }
+        if (hasDropped && user.isEmpty() && !tokens().contains(token)) {
+            published.disconnect(token);
+        }
     }
 
     /** Stops the checks, but leaves the instances registered: the agent may be back soon. Thread-safe. */

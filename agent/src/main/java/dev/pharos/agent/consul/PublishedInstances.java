@@ -1,9 +1,13 @@
 package dev.pharos.agent.consul;
 
+import dev.pharos.agent.consul.LocalServices.Key;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
+import dev.pharos.client.Client;
+import dev.pharos.client.Credentials;
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.DiscoveryOptions;
 import dev.pharos.discovery.registration.Registration;
 import dev.pharos.discovery.registration.RegistrationOptions;
 import dev.pharos.discovery.registration.RegistrationOptions.IdConflictPolicy;
@@ -29,7 +33,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the instances of the local services in the registry. Belongs to their thread.
+ * Keeps the instances of the local services in the registry, each with the permissions and quotas of its owner. Belongs
+ * to their thread.
  *
  * <p>The future of a change completes when the registry has it, or is away. It fails if the registry refuses.
  */
@@ -46,13 +51,17 @@ final class PublishedInstances {
     private static final long DRAIN_SECONDS = 2;
     private static final long WRITE_SECONDS = 3;
 
-    private final DiscoveryClient discovery;
+    private final LocalServices.Clients clients;
+
+    /** By token. */
+    private final Map<String, Owner> owners = new HashMap<>();
+
     private final FailingInstances failing;
     private final Executor background;
     private final ScheduledExecutorService thread;
 
     /** An instance stays here while it drains, and its registration is used again if it returns. */
-    private final Map<Key, Registration> registrations = new ConcurrentHashMap<>();
+    private final Map<Key, Published> registrations = new ConcurrentHashMap<>();
 
     private final Map<Key, Future<?>> draining = new HashMap<>();
     private final Map<Key, Integer> sizes = new HashMap<>();
@@ -60,15 +69,42 @@ final class PublishedInstances {
     /** The registrations of each name, with those that are still being closed. */
     private final Map<String, Integer> counts = new HashMap<>();
 
-    private record Key(String name, String id) {
-        static Key of(ConsulService service) {
-            return new Key(service.name(), service.id());
+    private record Published(Registration registration, Owner owner) {}
+
+    /** The connection of one user, which lasts as long as any of its registrations. */
+    private final class Owner {
+        final String token;
+        final DiscoveryClient discovery;
+        final Runnable close;
+        int registrations;
+
+        Owner(String token) {
+            this.token = token;
+            if (token.isEmpty()) {
+                this.discovery = clients.own();
+                this.close = () -> {};
+            } else {
+                String[] login = token.split(":", 2);
+                Client client = clients.forCallers().forUser(new Credentials.UserPassword(login[0], login[1]));
+                this.discovery =
+                        DiscoveryClient.of(client, DiscoveryOptions.defaults().withKeys(clients.keys()));
+                this.close = client::close;
+            }
+        }
+
+        void release() {
+            if (--registrations == 0 && owners.remove(token, this)) {
+                background.execute(close);
+            }
         }
     }
 
     PublishedInstances(
-            DiscoveryClient discovery, FailingInstances failing, Executor background, ScheduledExecutorService thread) {
-        this.discovery = discovery;
+            LocalServices.Clients clients,
+            FailingInstances failing,
+            Executor background,
+            ScheduledExecutorService thread) {
+        this.clients = clients;
         this.failing = failing;
         this.background = background;
         this.thread = thread;
@@ -101,21 +137,26 @@ final class PublishedInstances {
     /** Thread-safe. */
     List<ServiceDefinitionFolder.Status> statuses() {
         return registrations.entrySet().stream()
-                .map(each -> ServiceDefinitionFolder.Status.of(each.getKey().id(), each.getValue(), ""))
+                .map(each -> ServiceDefinitionFolder.Status.of(
+                        each.getKey().id(), each.getValue().registration(), ""))
                 .sorted(Comparator.comparing(ServiceDefinitionFolder.Status::label))
                 .toList();
     }
 
-    CompletableFuture<?> put(ConsulInstance next, String zone) {
+    CompletableFuture<?> put(ConsulInstance next, String zone, String token) {
         Key key = Key.of(next.service());
         Optional.ofNullable(draining.remove(key)).ifPresent(end -> end.cancel(false));
-        Registration registration = registrations.get(key);
+        Published before = registrations.get(key);
+        Registration registration = before == null ? null : before.registration();
         ServiceInstance instance = next.toRegistry(
                 zone,
                 registration == null ? Instant.now() : registration.instance().registeredAt());
         sizes.put(key, instance.attributes().origin().length());
-        if (registration == null) {
-            registration = discovery.register(new RegistrationRequest(
+        boolean hasOtherOwner =
+                before != null && (!before.owner().token.equals(token) || owners.get(token) != before.owner());
+        if (registration == null || hasOtherOwner) {
+            Owner owner = owners.computeIfAbsent(token, Owner::new);
+            registration = owner.discovery.register(new RegistrationRequest(
                     instance.service(),
                     Optional.of(instance.id()),
                     Optional.of(instance.host()),
@@ -124,10 +165,15 @@ final class PublishedInstances {
                     instance.weight(),
                     instance.status(),
                     OPTIONS));
-            registrations.put(key, registration);
+            owner.registrations++;
+            registrations.put(key, new Published(registration, owner));
             counts.merge(key.name(), 1, Integer::sum);
+            if (before != null) {
+                // The new registration takes the key over, so the old one ends without a drain.
+                written(registration).whenCompleteAsync((done, refused) -> closeLater(key, before), thread);
+            }
         } else if (!instance.equals(registration.instance())) {
-            registration.update(before -> instance);
+            registration.update(current -> instance);
         } else if (registration.registered().isDone()) {
             return UNCHANGED;
         }
@@ -143,10 +189,7 @@ final class PublishedInstances {
                 .handle((revision, late) -> {
                     if (late != null && registration.state() == RegistrationState.REFUSED) {
                         throw new RefusedException(
-                                500,
-                                "the agent has saved it and keeps trying, but " + registration.problem()
-                                        + "; if the agent's own user lacks the grant, see \"Users\" in"
-                                        + " docs/use/consul.md");
+                                500, "the agent has saved it and keeps trying, but " + registration.problem());
                     }
                     return revision;
                 });
@@ -155,21 +198,34 @@ final class PublishedInstances {
     /** Without the notice that it drains, consumers would take many deregistrations for a mass loss. */
     CompletableFuture<?> remove(ConsulService service) {
         Key key = Key.of(service);
-        Registration registration = Objects.requireNonNull(registrations.get(key));
+        Published published = Objects.requireNonNull(registrations.get(key));
+        Registration registration = published.registration();
         failing.onDeregistered(registration.instance());
         registration.setStatus(InstanceStatus.DRAINING);
-        draining.put(key, thread.schedule(() -> close(key, registration), DRAIN_SECONDS, TimeUnit.SECONDS));
+        draining.put(key, thread.schedule(() -> close(key, published), DRAIN_SECONDS, TimeUnit.SECONDS));
         return written(registration).exceptionally(refused -> null);
     }
 
-    private void close(Key key, Registration registration) {
+    private void close(Key key, Published published) {
         draining.remove(key);
         registrations.remove(key);
         sizes.remove(key);
-        CompletableFuture.runAsync(() -> registration.close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY), background)
+        closeLater(key, published);
+    }
+
+    private void closeLater(Key key, Published published) {
+        CompletableFuture.runAsync(
+                        () -> published.registration().close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY), background)
                 .whenCompleteAsync(
-                        (closed, failure) ->
-                                counts.computeIfPresent(key.name(), (name, count) -> count == 1 ? null : count - 1),
+                        (closed, failure) -> {
+                            counts.computeIfPresent(key.name(), (name, count) -> count == 1 ? null : count - 1);
+                            published.owner().release();
+                        },
                         thread);
+    }
+
+    /** Disconnects a user whose token is no longer valid, so that its registrations stop trying. Their keys expire. */
+    void disconnect(String token) {
+        Optional.ofNullable(owners.remove(token)).ifPresent(owner -> background.execute(owner.close));
     }
 }

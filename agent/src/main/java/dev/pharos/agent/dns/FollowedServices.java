@@ -5,8 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.common.collect.Sets;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
+import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.CatalogUpdate;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +101,7 @@ public final class FollowedServices implements AutoCloseable {
      * @param file has the copy of all services. A folder beside it has those of single ones
      * @param maxCopiedKeys the size of the largest registry that is copied as a whole
      */
-    record Options(String site, DiscoveryKeys keys, Path file, int maxCopiedKeys) {
+    record Options(String site, DiscoveryKeys keys, Path file, int maxCopiedKeys, CatalogBudget budget) {
         /** Returns the keys in this site's cluster. */
         private DiscoveryKeys storedKeys() {
             return site.equals(SiteShare.LOCAL) ? keys : new SiteKeys(site).copyOf(keys);
@@ -356,23 +359,34 @@ public final class FollowedServices implements AutoCloseable {
         private Set<String> names = Set.of();
 
         private boolean isDiscarded;
+        private final AtomicReference<@Nullable CatalogUpdate> waiting = new AtomicReference<>();
 
         Copy(String prefix, Path file) {
-            SelfPreservationOptions guard = SelfPreservationOptions.defaults();
+            var kept =
+                    new ServiceCatalog.Options(SelfPreservationOptions.defaults(), Optional.of(file), options.budget());
             this.catalog = options.site().equals(SiteShare.LOCAL)
-                    ? ServiceCatalog.open(client, options.keys(), prefix, guard, Optional.of(file))
+                    ? ServiceCatalog.open(client, options.keys(), prefix, kept)
                     : ServiceCatalog.openSite(
-                            client,
-                            new ServiceCatalog.Source(options.site(), options.keys(), prefix),
-                            guard,
-                            Optional.of(file));
-            catalog.addListener(update -> serial.execute(() -> onUpdate(update)));
+                            client, new ServiceCatalog.Source(options.site(), options.keys(), prefix), kept);
+            catalog.addListener(this::enqueue);
             // An empty registry causes no update. A full one must not count as filled before its services are here.
             catalog.ready().thenAccept(first -> {
                 if (first.isEmpty()) {
                     filled.complete(null);
                 }
             });
+        }
+
+        /** Updates are merged while they wait, because each one would keep its version of the instances in memory. */
+        private void enqueue(CatalogUpdate update) {
+            if (waiting.getAndUpdate(earlier -> earlier == null ? update : merge(earlier, update)) == null) {
+                serial.execute(() -> onUpdate(requireNonNull(waiting.getAndSet(null))));
+            }
+        }
+
+        private static CatalogUpdate merge(CatalogUpdate earlier, CatalogUpdate later) {
+            return new CatalogUpdate(
+                    earlier.before(), later.after(), Set.copyOf(Sets.union(earlier.changed(), later.changed())));
         }
 
         private void onUpdate(CatalogUpdate update) {

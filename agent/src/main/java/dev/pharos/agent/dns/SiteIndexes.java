@@ -5,6 +5,7 @@ import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.internal.program.ProgramMetrics.Sample;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
+import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
@@ -35,6 +36,7 @@ public final class SiteIndexes implements AutoCloseable {
     private final DiscoveryKeys keys;
     private final Path folder;
     private final int maxCopiedKeys;
+    private final CatalogBudget budget;
     private final ServiceIndex local;
     private final Optional<PrefixCache> linkKeys;
     private final Map<String, ServiceIndex> imported = new ConcurrentHashMap<>();
@@ -47,8 +49,15 @@ public final class SiteIndexes implements AutoCloseable {
      * @param site the name of this one. Without it, no others are followed, and the user needs no grants for them
      * @param folder for the copies on disk
      */
-    public SiteIndexes(Client client, Optional<String> site, DiscoveryKeys keys, Path folder, int maxCopiedKeys)
+    public SiteIndexes(
+            Client client,
+            Optional<String> site,
+            DiscoveryKeys keys,
+            Path folder,
+            int maxCopiedKeys,
+            CatalogBudget budget)
             throws IOException {
+        this.budget = budget;
         this.client = client;
         this.name = new SiteKeys(site.orElse(DEFAULT_NAME)).site();
         this.keys = keys;
@@ -63,7 +72,8 @@ public final class SiteIndexes implements AutoCloseable {
     }
 
     private ServiceIndex open(String site, String file) throws IOException {
-        return new ServiceIndex(client, new FollowedServices.Options(site, keys, folder.resolve(file), maxCopiedKeys));
+        return new ServiceIndex(
+                client, new FollowedServices.Options(site, keys, folder.resolve(file), maxCopiedKeys, budget));
     }
 
     /** The index of a site whose link was removed stays, and is empty. */
@@ -111,6 +121,10 @@ public final class SiteIndexes implements AutoCloseable {
 
     /** Declares the metrics of all links of this site, and of where calls go. */
     public void addMetrics(ProgramMetrics metrics) {
+        metrics.add(
+                "truncated_services",
+                "Services whose records exceed their share of the memory.",
+                budget::truncatedServices);
         metrics.add(
                 "preserved_instances",
                 "Instances in DNS that the registry has lost with many others.",

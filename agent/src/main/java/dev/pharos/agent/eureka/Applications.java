@@ -3,7 +3,9 @@ package dev.pharos.agent.eureka;
 import dev.pharos.agent.front.Front;
 import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.User;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +36,10 @@ final class Applications {
     /** The service's setting with the virtual addresses that it may have in a cluster with users. */
     static final String ADDRESSES = "eureka-vips";
 
-    private static final long MAX_CHANGED_BYTES = Runtime.getRuntime().maxMemory() / 32;
     private static final int ENTRY_BYTES = 4000;
+
+    /** Escaping can make a text several times as long as its record, so long ones are rendered each time. */
+    private static final int MAX_KEPT_LENGTH = 4096;
 
     /** @param addresses those that an instance may have beside its name; empty for any */
     private record Rules(int unit, Optional<Set<String>> addresses) {}
@@ -73,14 +78,14 @@ final class Applications {
         }
 
         private long bytes() {
-            return ENTRY_BYTES + 8L * source.attributes().origin().length();
+            return ENTRY_BYTES + 3 * DiscoveryJsonCodec.heapBytes(source);
         }
 
         String json() {
             String text = json;
             if (text == null) {
                 text = shown().json().toString();
-                json = text;
+                json = text.length() <= MAX_KEPT_LENGTH ? text : null;
             }
             return text;
         }
@@ -89,7 +94,7 @@ final class Applications {
             String text = xml;
             if (text == null) {
                 text = EurekaXml.write("instance", shown().json());
-                xml = text;
+                xml = text.length() <= MAX_KEPT_LENGTH ? text : null;
             }
             return text;
         }
@@ -125,7 +130,7 @@ final class Applications {
     /** By application and id, the oldest first. */
     private final Map<List<String>, Change> changes = new LinkedHashMap<>();
 
-    private long changedBytes;
+    private final AtomicLong changedBytes = new AtomicLong();
 
     /** Until then, a change is missing that was dropped for lack of room. */
     private long incompleteUntil = System.nanoTime();
@@ -135,6 +140,7 @@ final class Applications {
     private State state = new State(Map.of(), List.of(), true, 0);
 
     Applications(Front front) {
+        front.measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
         this.view = front.follow(front.registry().site(), this::onChange).orElseThrow();
     }
 
@@ -179,11 +185,11 @@ final class Applications {
         for (Iterator<Change> oldest = changes.values().iterator(); oldest.hasNext(); version++) {
             Change change = oldest.next();
             long endsAt = change.atNanos() + DELTA_TIME.toNanos();
-            if (System.nanoTime() - endsAt < 0 && changedBytes <= MAX_CHANGED_BYTES) {
+            if (System.nanoTime() - endsAt < 0 && changedBytes.get() <= AgentMemoryPlan.EUREKA_CHANGE_BYTES) {
                 return;
             }
             oldest.remove();
-            changedBytes -= change.entry().bytes();
+            changedBytes.addAndGet(-change.entry().bytes());
             incompleteUntil = endsAt;
         }
     }
@@ -218,7 +224,8 @@ final class Applications {
     private Entry note(String name, Entry entry) {
         List<String> key = List.of(name, entry.source.id());
         Change replaced = changes.remove(key);
-        changedBytes += entry.bytes() - (replaced == null ? 0 : replaced.entry().bytes());
+        changedBytes.addAndGet(
+                entry.bytes() - (replaced == null ? 0 : replaced.entry().bytes()));
         changes.put(key, new Change(entry, System.nanoTime()));
         return entry;
     }

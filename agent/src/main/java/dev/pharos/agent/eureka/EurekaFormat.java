@@ -36,6 +36,14 @@ enum EurekaFormat {
                 .stream()
                 .map(count -> count.getKey() + "_" + count.getValue() + "_")
                 .collect(Collectors.joining());
+        return AnswerWriter.renderTruncating(
+                listed.toList(),
+                entry -> entry.source.service(),
+                entry -> (this == JSON ? entry.json() : entry.xml()).length(),
+                entries -> applications(entries.stream(), hash, version));
+    }
+
+    private Reply applications(Stream<Entry> listed, String hash, long version) {
         AnswerWriter text = new AnswerWriter();
         text.write((this == JSON
                         ? "{\"applications\":{\"versions__delta\":\"%d\",\"apps__hashcode\":\"%s\",\"application\":["

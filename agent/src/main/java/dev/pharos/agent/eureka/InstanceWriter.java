@@ -98,7 +98,10 @@ final class InstanceWriter {
 
     private CompletableFuture<Optional<Boolean>> write(Optional<KeyValue> before, ServiceInstance next, long lease) {
         return commitIfUnchanged(
-                key, before, Put.of(key, DiscoveryJsonCodec.encode(next)).withLease(lease));
+                key,
+                before,
+                Put.of(key, DiscoveryJsonCodec.encode(DiscoveryJsonCodec.requireReadable(next)))
+                        .withLease(lease));
     }
 
     /** The result is empty if the key has changed since it was read. */

@@ -2,8 +2,11 @@ package dev.pharos.agent.front;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.internal.budget.Tenant;
 import java.io.ByteArrayOutputStream;
@@ -11,7 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -29,19 +31,14 @@ public final class AnswerCache {
 
     private static final int MAX_WAITING = 50_000;
 
-    /** What the waiting answers of one tenant may keep in memory, and half of that of all. */
-    private static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
     private final FairExecutor renderer;
+    private final FairBudget waitingMemory;
     private final Cache<Key, Answer> answers = Caffeine.newBuilder()
-            .maximumWeight(Runtime.getRuntime().maxMemory() / 8)
+            .maximumWeight(AgentMemoryPlan.ANSWER_CACHE_BYTES)
             .<Key, Answer>weigher((key, answer) -> ENTRY_BYTES + answer.bytes())
             .expireAfterAccess(Duration.ofMinutes(15))
             .executor(Runnable::run)
             .build();
-
-    /** Guarded by {@code this}. */
-    private final Map<Tenant, Long> heldBytes = new HashMap<>();
 
     /**
      * What is asked.
@@ -55,7 +52,17 @@ public final class AnswerCache {
 
     private record Answer(long version, CompletableFuture<Reply> reply, int bytes) {}
 
-    AnswerCache(Executor thread) {
+    AnswerCache(Executor thread, AgentMemoryPlan memory) {
+        this.waitingMemory = memory.waitingAnswers();
+        memory.budget()
+                .measure(
+                        "answer-cache",
+                        AgentMemoryPlan.ANSWER_CACHE_BYTES,
+                        () -> answers.policy()
+                                .eviction()
+                                .orElseThrow()
+                                .weightedSize()
+                                .orElseThrow());
         this.renderer = new FairExecutor(thread, MAX_WAITING);
     }
 
@@ -74,11 +81,11 @@ public final class AnswerCache {
         }
         Tenant tenant = question.user().tenant(question.request());
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        hold(tenant, question.heldBytes());
+        Account held = hold(tenant, question.heldBytes());
         Answer waiting = new Answer(version, reply, 0);
         answers.put(key, waiting);
         Future<?> unused = reply.whenComplete((done, failure) -> {
-            release(tenant, question.heldBytes());
+            held.close();
             answers.asMap()
                     .replace(
                             key,
@@ -98,23 +105,12 @@ public final class AnswerCache {
         }
     }
 
-    private synchronized void hold(Tenant tenant, long bytes) {
-        if (bytes > 0) {
-            long own = heldBytes.getOrDefault(tenant, 0L);
-            if (own > MAX_HELD_BYTES
-                    || (own > 0
-                            && heldBytes.values().stream()
-                                            .mapToLong(held -> held)
-                                            .sum()
-                                    > 2 * MAX_HELD_BYTES)) {
-                throw new RefusedException(429, "too many large answers are waiting for the " + tenant + "; try again");
-            }
-            heldBytes.put(tenant, own + bytes);
+    private Account hold(Tenant tenant, long bytes) {
+        Account account = waitingMemory.open(tenant);
+        if (bytes > 0 && !account.tryCharge(bytes)) {
+            throw new RefusedException(429, "too many large answers are waiting for the " + tenant + "; try again");
         }
-    }
-
-    private synchronized void release(Tenant tenant, long bytes) {
-        heldBytes.computeIfPresent(tenant, (same, held) -> held == bytes ? null : held - bytes);
+        return account;
     }
 
     private static Reply compress(Reply plain) {

@@ -2,6 +2,7 @@ package dev.pharos.agent.front;
 
 import com.codahale.metrics.Counter;
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.program.HttpConnections;
 import dev.pharos.client.internal.program.HttpService;
@@ -12,6 +13,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.SiteLink;
 import io.netty.channel.Channel;
@@ -38,20 +40,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** The threads, users and answers behind the ports of Consul's and Eureka's API. */
 public final class Front implements AutoCloseable {
-    /** Limits the keys of one answer, so that a few reads of a large store don't fill the heap. */
-    public static final int MAX_RESPONSE_BYTES =
-            (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 128);
 
     /** The largest value of a key in Consul. */
     private static final int MAX_BODY_BYTES = 512 << 10;
 
     private static final int MAX_CONNECTIONS = 50_000;
-    private static final int HEAP_BYTES_FOR_A_CONNECTION = 12 << 10;
 
     /** Longer than the time after which clients give up an idle connection, so they don't send into a closed one. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(125);
@@ -78,8 +77,9 @@ public final class Front implements AutoCloseable {
     private final EventLoopGroup loop = HttpService.newEventLoop();
     private final ExecutorService renderer =
             Executors.newSingleThreadExecutor(new DefaultThreadFactory("render", true));
-    private final AnswerCache answers = new AnswerCache(renderer);
-    private final HttpConnections connections = new HttpConnections(limits());
+    private final AnswerCache answers;
+    private final HttpConnections connections;
+    private final AgentMemoryPlan memory;
     private final Registry registry;
     private final Users users;
     private final ProgramMetrics metrics;
@@ -90,20 +90,30 @@ public final class Front implements AutoCloseable {
      * @param cluster carries the calls of all users; closed with this
      * @param defaultToken {@code NAME:PASSWORD} of the user that stands for callers without one, or empty
      */
-    public Front(Registry registry, Client cluster, String defaultToken, Path dataDir, ProgramMetrics metrics) {
+    public Front(
+            Registry registry,
+            Client cluster,
+            String defaultToken,
+            Path dataDir,
+            ProgramMetrics metrics,
+            AgentMemoryPlan memory) {
+        this.memory = memory;
+        this.answers = new AnswerCache(renderer, memory);
+        this.connections = new HttpConnections(limits(), memory.httpConnections());
         this.registry = registry;
         this.users = new Users(cluster, loop, defaultToken, dataDir.resolve("without-users"));
         this.metrics = metrics;
     }
 
-    /** Both ports together leave the agent a part of its files and of its heap. */
+    /** Both ports together leave the agent a part of its files. */
     private static HttpService.Limits limits() {
-        long heap = Runtime.getRuntime().maxMemory();
+
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount() * 4 / 5
                 : MAX_CONNECTIONS;
-        int connections = (int) Math.min(MAX_CONNECTIONS, Math.min(files, heap / HEAP_BYTES_FOR_A_CONNECTION));
-        return new HttpService.Limits(connections, MAX_BODY_BYTES, heap / 5, IDLE_TIMEOUT, true);
+        int connections = (int) Math.min(MAX_CONNECTIONS, files);
+        return new HttpService.Limits(
+                connections, MAX_BODY_BYTES, AgentMemoryPlan.HTTP_CONNECTION_BYTES, IDLE_TIMEOUT, true);
     }
 
     public Registry registry() {
@@ -120,6 +130,16 @@ public final class Front implements AutoCloseable {
 
     public ProgramMetrics metrics() {
         return metrics;
+    }
+
+    /** Declares a cache of an API as a part of the agent's memory plan. */
+    public void measure(String name, long limitBytes, LongSupplier usedBytes) {
+        memory.budget().measure(name, limitBytes, usedBytes);
+    }
+
+    /** Finds the user of a stored token. Call it on the event loop, where it also completes. */
+    public CompletableFuture<User> userOf(String token) {
+        return users.find(token, Tenant.SERVER);
     }
 
     /** Starts to follow the services of a site; empty if the agent doesn't know it. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,13 @@ public final class GuardedView {
     }
 
     private void follow() {
-        Subscription unused = catalog.addListener(update -> loop.execute(this::catchUp));
+        Subscription unused = catalog.addListener(update -> {
+            try {
+                loop.execute(this::catchUp);
+            } catch (RejectedExecutionException closed) {
+                // The agent closes its APIs before the catalog.
+            }
+        });
     }
 
     public static String fold(String name) {

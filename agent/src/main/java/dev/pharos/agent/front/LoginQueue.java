@@ -1,14 +1,8 @@
 package dev.pharos.agent.front;
 
+import dev.pharos.wire.internal.budget.FairQueue;
 import dev.pharos.wire.internal.budget.Tenant;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,7 +26,7 @@ final class LoginQueue {
     private static final long WAIT_SECONDS = 5;
 
     private final ScheduledExecutorService loop;
-    private final Map<String, Deque<Attempt>> waiting = new LinkedHashMap<>();
+    private final FairQueue<String, Attempt> waiting = new FairQueue<>();
     private final Set<String> running = new HashSet<>();
 
     private record Attempt(String name, CompletableFuture<Void> turn) {}
@@ -46,11 +40,7 @@ final class LoginQueue {
         // A local program can choose among all of these.
         String address = client.name().startsWith("127.") ? "loopback" : client.name();
         Attempt attempt = new Attempt(name, new CompletableFuture<>());
-        Deque<Attempt> own = waiting.computeIfAbsent(address, first -> new ArrayDeque<>());
-        own.push(attempt);
-        if (own.size() > MAX_WAITING) {
-            refuse(address, own.getLast());
-        }
+        waiting.addFirst(address, attempt, MAX_WAITING).ifPresent(oldest -> refuse(address, oldest));
         loop.schedule(() -> refuse(address, attempt), WAIT_SECONDS, TimeUnit.SECONDS);
         loop.execute(this::startMore);
         return attempt.turn()
@@ -65,27 +55,16 @@ final class LoginQueue {
     }
 
     private void refuse(String address, Attempt attempt) {
-        waiting.computeIfPresent(address, (same, own) -> own.remove(attempt) && own.isEmpty() ? null : own);
+        waiting.remove(address, attempt);
         attempt.turn().completeExceptionally(new RefusedException(429, "too many logins are waiting; try again"));
     }
 
     private void startMore() {
-        for (String address : running.size() < MAX_RUNNING ? List.copyOf(waiting.keySet()) : List.<String>of()) {
-            Deque<Attempt> own = Objects.requireNonNull(waiting.get(address));
-            Optional<Attempt> next = own.stream()
-                    .filter(attempt -> !running.contains(attempt.name()))
-                    .findFirst();
-            if (next.isPresent()) {
-                own.remove(next.get());
-                waiting.remove(address);
-                if (!own.isEmpty()) {
-                    waiting.put(address, own);
-                }
-                running.add(next.get().name());
-                next.get().turn().complete(null);
-                loop.execute(this::startMore);
-                return;
-            }
+        Attempt next = running.size() < MAX_RUNNING ? waiting.poll(attempt -> !running.contains(attempt.name())) : null;
+        if (next != null) {
+            running.add(next.name());
+            next.turn().complete(null);
+            loop.execute(this::startMore);
         }
     }
 }

@@ -8,10 +8,11 @@ import dev.pharos.wire.value.KeyRange;
 /**
  * The user behind a request.
  *
+ * @param token {@code NAME:PASSWORD}; empty for a guest
  * @param client has this user's permissions, and never those of the agent
  * @param rights for what the agent serves or does by itself
  */
-public record User(String name, Client client, Rights rights) {
+public record User(String name, String token, Client client, Rights rights) {
     /** Whether this stands for every caller, because the cluster has no users. */
     public boolean isGuest() {
         return name.isEmpty();
@@ -41,5 +42,11 @@ public record User(String name, Client client, Rights rights) {
                 403,
                 "Permission denied: the user " + name + " may not " + what + "; run pharos services grant " + name + " "
                         + flags);
+    }
+
+    /** Leaves out the password. */
+    @Override
+    public String toString() {
+        return "User[" + name + "]";
     }
 }

@@ -83,7 +83,7 @@ final class Users implements AutoCloseable {
         this.defaultToken = defaultToken;
         this.openMarker = openMarker;
         // Without any token, the name in the agent's certificate would count as the user.
-        this.guest = new User("", cluster.forUser(new Credentials.Token("anonymous")), Rights.ALL);
+        this.guest = new User("", "", cluster.forUser(new Credentials.Token("anonymous")), Rights.ALL);
         this.isOpen = new Remembered<>(
                 OPENNESS_LIFETIME, this::askIfOpen, Files.exists(openMarker) ? true : null, open -> note("", open));
         this.accepted = Caffeine.newBuilder()
@@ -192,7 +192,8 @@ final class Users implements AutoCloseable {
         Client client = cluster.forUser(new Credentials.UserPassword(name, token.substring(name.length() + 1)));
         Login login = new Login(
                 client,
-                new Remembered<>(RIGHTS_LIFETIME, () -> load(name, client), null, user -> note(name, user.rights())));
+                new Remembered<>(
+                        RIGHTS_LIFETIME, () -> load(name, token, client), null, user -> note(name, user.rights())));
         return login.user().get().whenComplete((user, failure) -> {
             if (failure == null) {
                 accepted.put(token, login);
@@ -203,17 +204,34 @@ final class Users implements AutoCloseable {
     }
 
     /** A user may read its own roles. */
-    private static CompletableFuture<User> load(String name, Client client) {
+    private static CompletableFuture<User> load(String name, String token, Client client) {
         AuthRpc auth = client.rpc().auth();
         return auth.user(AuthUserGetRequest.newBuilder().setName(name).build(), TIMEOUT)
                 .thenCompose(user -> user.getRolesList().contains("root")
                         ? CompletableFuture.completedFuture(Rights.ALL)
                         : rightsOf(user.getRolesList(), auth))
-                .thenApply(rights -> new User(name, client, rights))
+                .thenCompose(rights ->
+                        confirmToken(client, rights).thenApply(current -> new User(name, token, client, rights)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         isRefusal(failure)
                                 ? new RefusedException(401, "Permission denied: the user's name or password is wrong")
                                 : failure));
+    }
+
+    /** Only for a read of keys does etcd check whether a JWT is outdated, which makes the client log in again. */
+    private static CompletableFuture<?> confirmToken(Client client, Rights rights) {
+        return rights.readable().stream()
+                .filter(range -> !range.isEmpty() && !range.key().isEmpty())
+                .findFirst()
+                .<CompletableFuture<?>>map(range -> client.kv()
+                        .async()
+                        .withTimeout(TIMEOUT)
+                        .get(Get.key(range.key()).serializable().countOnly())
+                        .exceptionallyCompose(failure -> CompletionCause.of(failure) instanceof CallFailedException call
+                                        && call.is(EtcdError.PERMISSION_DENIED)
+                                ? CompletableFuture.completedFuture(null)
+                                : CompletableFuture.failedFuture(failure)))
+                .orElse(CompletableFuture.completedFuture(null));
     }
 
     private static CompletableFuture<Rights> rightsOf(List<String> roles, AuthRpc auth) {

@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies one prefix of another site into this one. The agents that have such a link elect one of them.
@@ -46,6 +47,9 @@ public final class ImportLink implements AutoCloseable {
 
     private int maxOperations = SiteCopy.MAX_OPERATIONS;
     private boolean mayResume = true;
+
+    /** The copy that this agent has in memory; null while it stands by. */
+    private volatile @Nullable SiteCopy copy;
 
     /** Starts the link. The caller closes the clients after it. */
     public ImportLink(Client source, Client target, LinkOptions options) {
@@ -86,6 +90,12 @@ public final class ImportLink implements AutoCloseable {
         return selector.hasLeadership();
     }
 
+    /** Returns the memory that the copy takes in this agent. */
+    public long heldBytes() {
+        SiteCopy current = copy;
+        return current == null ? 0 : current.bytes();
+    }
+
     private void lead(Leadership leadership) throws InterruptedException {
         LOG.log(System.Logger.Level.INFO, "this agent runs {0}", options);
         LinkReporter reporter = new LinkReporter(source, leadership.guard());
@@ -120,10 +130,14 @@ public final class ImportLink implements AutoCloseable {
                     !keys.skipped().isEmpty() || reporter.readSkipped().isEmpty();
             // After a drop, a replay would show long dead instances as a recent mass loss.
             boolean resumes = mayResume && knowsSkipped && !reporter.isDropped();
-            new LinkSession(source, loadCopy(leadership), keys, reporter, options).run(resumes);
+            SiteCopy loaded = loadCopy(leadership);
+            copy = loaded;
+            new LinkSession(source, loaded, keys, reporter, options).run(resumes);
             return Optional.empty();
         } catch (RuntimeException failure) {
             return Optional.of(failure);
+        } finally {
+            copy = null;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.pharos.agent.link;
 import dev.pharos.agent.link.SiteCopy.Change;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchEvent;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.DiscoveryKeys.ParsedKey;
@@ -220,7 +221,6 @@ final class KeySelector {
 
     /** Anybody in the source may have written the text. */
     private static String shorten(String text) {
-        return (text.length() > MAX_SHOWN_CHARS ? text.substring(0, MAX_SHOWN_CHARS) + "..." : text)
-                .replaceAll("\\p{C}", "?");
+        return TerminalText.line(text.length() > MAX_SHOWN_CHARS ? text.substring(0, MAX_SHOWN_CHARS) + "..." : text);
     }
 }

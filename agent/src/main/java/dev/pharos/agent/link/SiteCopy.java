@@ -71,7 +71,7 @@ final class SiteCopy {
     private final NavigableMap<Bytes, Bytes> values = new TreeMap<>();
 
     private final Map<String, Long> groupBytes = new HashMap<>();
-    private long bytes;
+    private volatile long bytes;
 
     private final Map<Bytes, Change> staged = new LinkedHashMap<>();
     private long stagedBytes;
@@ -123,6 +123,11 @@ final class SiteCopy {
 
     int size() {
         return values.size();
+    }
+
+    /** Thread-safe. */
+    long bytes() {
+        return bytes;
     }
 
     Optional<Bytes> get(Bytes key) {
@@ -210,7 +215,7 @@ final class SiteCopy {
                 ? values.put(key, change.value().get().compact())
                 : values.remove(key);
         long growth = change.bytes() - (before == null ? 0 : sizeOf(key, before));
-        bytes += growth;
+        bytes = bytes + growth;
         groupBytes.compute(options.groupOf(key), (group, size) -> {
             long sum = growth + (size == null ? 0 : size);
             return sum == 0 ? null : sum;

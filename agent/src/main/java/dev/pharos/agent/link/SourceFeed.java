@@ -1,5 +1,6 @@
 package dev.pharos.agent.link;
 
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.watch.WatchBatch;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 // The ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class SourceFeed implements WatchListener, AutoCloseable {
-    private static final int MAX_BYTES = 16 << 20;
+    private static final int MAX_BYTES = AgentMemoryPlan.LINK_FEED_BYTES;
     private static final int MAX_READS_BEFORE_OPEN = 15;
     private static final int MAX_INTERVALS_BEHIND = 3;
 

@@ -1,6 +1,7 @@
 package dev.pharos.agent.listen;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.ChargedCall;
@@ -43,8 +44,6 @@ import org.jspecify.annotations.Nullable;
  * tell which user a token stands for. Owned by the event loop.
  */
 final class CallLimits implements ServerInterceptor {
-    /** One connection gets less of this than a member gives the agent, so it can't use that up. */
-    private static final long MIN_BYTES = 96 << 20;
 
     private static final int CONNECTION_BYTES = 10 * 1024;
     private static final int WAITING_CALL_BYTES = 4 * 1024;
@@ -59,25 +58,24 @@ final class CallLimits implements ServerInterceptor {
     private final EventLoop loop;
     private final Map<SocketAddress, Channel> connections = new HashMap<>();
 
-    CallLimits(int maxRequestBytes, EventLoop loop) {
-        long heapBytes = Runtime.getRuntime().maxMemory();
+    CallLimits(AgentMemoryPlan memory, int maxRequestBytes, EventLoop loop) {
         this.loop = loop;
-        this.connectionMemory = new FairBudget(heapBytes / 4);
+        this.connectionMemory = memory.endpointConnections();
         this.budgets = new ChargedCall.Budgets(
-                new FairBudget(Math.min(heapBytes / 3, Math.max(MIN_BYTES, 6L * maxRequestBytes))),
-                new FairBudget(Math.min(heapBytes / 4, 4 * MIN_BYTES)),
+                memory.endpointCalls(maxRequestBytes),
+                memory.endpointBuffers(),
                 response -> ((byte[]) response).length);
     }
 
     /** Starts to charge a new connection, or closes it if its address has too many. */
     void admit(Channel connection, GrpcHttp2ConnectionHandler grpc) {
         SocketAddress client = connection.remoteAddress();
-        Account own = connectionMemory.open(Tenant.of(client));
+        Account own = connectionMemory.open(Tenant.of(client)).evictableBy(() -> abort(connection));
         if (client == null || !own.tryCharge(CONNECTION_BYTES)) {
             abort(connection);
             return;
         }
-        Account frames = budgets.calls().open(own.tenant(), client);
+        Account frames = budgets.calls().open(own.tenant(), client).evictableWith(own);
         Account waitingCalls = connectionMemory.open(own.tenant(), client);
         connections.put(client, connection);
         connection.closeFuture().addListener(closed -> {
@@ -188,6 +186,7 @@ final class CallLimits implements ServerInterceptor {
                 Tenant.of(client),
                 budgets,
                 new ChargedCall.Transport(client, loop, () -> abort(connections.get(client))));
+        charged.evictableBy(() -> abort(connections.get(client)));
         if (!charged.tryAdmit(headers)) {
             close(call, overdrawn());
             return new ServerCall.Listener<>() {};

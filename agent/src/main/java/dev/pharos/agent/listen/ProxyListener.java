@@ -1,5 +1,6 @@
 package dev.pharos.agent.listen;
 
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.wire.internal.budget.FairReadHandler;
 import dev.pharos.wire.internal.budget.FairReadHandler.FloodThrottle;
@@ -56,9 +57,10 @@ public final class ProxyListener implements AutoCloseable {
 
     /** Starts to listen. The event loop runs all connections and calls. */
     public static ProxyListener open(
-            Options options, EventLoop loop, HandlerRegistry methods, HttpService.Handler pages) throws IOException {
+            Options options, AgentMemoryPlan memory, EventLoop loop, HandlerRegistry methods, HttpService.Handler pages)
+            throws IOException {
         Pings pings = options.pings();
-        CallLimits limits = new CallLimits(options.maxRequestBytes(), loop);
+        CallLimits limits = new CallLimits(memory, options.maxRequestBytes(), loop);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         options.address(),
                         InternalNettyServerCredentials.create(

@@ -3,6 +3,7 @@ package dev.pharos.agent.proxy;
 import com.google.protobuf.Descriptors;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.RpcProto;
 import dev.pharos.wire.proto.v3electionpb.V3ElectionProto;
 import dev.pharos.wire.proto.v3lockpb.V3LockProto;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,27 +27,6 @@ import java.util.stream.Stream;
  * @param schema empty for a method that this program doesn't know, which is forwarded as a stream in both directions
  */
 record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descriptors.MethodDescriptor> schema) {
-    static final String RANGE = "etcdserverpb.KV/Range";
-    static final String TXN = "etcdserverpb.KV/Txn";
-    static final String WATCH = "etcdserverpb.Watch/Watch";
-    static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
-    static final String MEMBER_LIST = "etcdserverpb.Cluster/MemberList";
-
-    /** The methods without an effect, apart from reads of keys. */
-    private static final Set<String> READS = Set.of(
-            "LeaseTimeToLive",
-            "LeaseLeases",
-            "MemberList",
-            "Status",
-            "Hash",
-            "HashKV",
-            "Leader",
-            "Authenticate",
-            "AuthStatus",
-            "UserGet",
-            "UserList",
-            "RoleGet",
-            "RoleList");
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new BytesMarshaller();
 
@@ -80,8 +59,8 @@ record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descript
         return descriptor.getFullMethodName();
     }
 
-    boolean is(String fullName) {
-        return name().equals(fullName);
+    boolean is(Rpc rpc) {
+        return rpc.is(descriptor);
     }
 
     /** Whether the method belongs to a service such as {@code KV}. */
@@ -94,7 +73,7 @@ record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descript
     }
 
     private boolean isRead() {
-        return schema.isPresent() && READS.contains(schema.get().getName());
+        return Rpc.named(name()).filter(rpc -> rpc.effect() == Rpc.Effect.READ).isPresent();
     }
 
     boolean changesPermissions() {
@@ -107,7 +86,9 @@ record EtcdMethod(MethodDescriptor<byte[], byte[]> descriptor, Optional<Descript
 
     /** Calls that a member may answer by itself must also work while the cluster has no leader. */
     LeaderRequirement leaderRequirement() {
-        boolean mayBeLocal = !isUnary() || isOf("Maintenance") || is(MEMBER_LIST) || name().endsWith("/LeaseLeases");
+        boolean mayBeLocal = !isUnary()
+                || is(Rpc.MEMBER_LIST)
+                || Rpc.named(name()).orElseThrow().has(Rpc.Trait.LOCAL);
         return mayBeLocal ? LeaderRequirement.NOT_REQUIRED : LeaderRequirement.REQUIRED;
     }
 

@@ -3,6 +3,7 @@ package dev.pharos.agent.proxy;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.listen.ProxyListener;
 import dev.pharos.agent.listen.ProxyTls;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.relay.Caller;
 import dev.pharos.agent.relay.LocalCall;
 import dev.pharos.agent.relay.ReadProbes;
@@ -19,6 +20,7 @@ import dev.pharos.client.internal.program.HttpService.Request;
 import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Context;
@@ -69,6 +71,7 @@ public final class EtcdProxy implements AutoCloseable {
             Level callLogLevel) {}
 
     private final Options options;
+    private final AgentMemoryPlan memory;
     private final Upstream upstream;
     private final ReadProbes probes;
     private final PrefixViewReader views;
@@ -81,15 +84,18 @@ public final class EtcdProxy implements AutoCloseable {
     private long startedCalls;
 
     /** Starts to load the views. The client must stay open until this is closed. */
-    public EtcdProxy(Client client, Options options) {
+    public EtcdProxy(Client client, Options options, AgentMemoryPlan memory) {
+        this.memory = memory;
         List<Bytes> followed =
                 options.followed().stream().map(options.namespace()::addPrefix).toList();
         this.options = options;
-        this.upstream = new Upstream(client.rpc().channel());
+        this.upstream = new Upstream(client.rpc().channel(), memory.endpointResponses());
         this.probes = new ReadProbes(upstream);
         this.views = new PrefixViewReader(upstream, probes, followed, options.maxViewBytes());
         this.watches = new SharedWatches(
                 upstream, probes, followed.stream().map(KeyRange::prefix).toList(), options.maxSharedWatches());
+        memory.budget().reserve("watch-history", AgentMemoryPlan.WATCH_HISTORY_BYTES);
+        memory.budget().measure("followed-prefixes", followed.size() * options.maxViewBytes(), views::heldBytes);
         this.renewals = new SharedLeaseRenewals(upstream);
         this.members =
                 options.members().map(own -> new ProxyMembers(client, own)).orElse(null);
@@ -115,7 +121,7 @@ public final class EtcdProxy implements AutoCloseable {
                 return fullName.startsWith(Multiplexing.OWN_METHODS) ? null : define(EtcdMethod.named(fullName));
             }
         };
-        ProxyListener listener = ProxyListener.open(listenerOptions, upstream.loop(), methods, this::page);
+        ProxyListener listener = ProxyListener.open(listenerOptions, memory, upstream.loop(), methods, this::page);
         return () -> stop(listener);
     }
 
@@ -160,7 +166,7 @@ public final class EtcdProxy implements AutoCloseable {
             LOG.log(options.callLogLevel(), "{0} from {1}", method.name(), client);
         }
         startedCalls++;
-        if (method.is(EtcdMethod.MEMBER_LIST) && members != null) {
+        if (method.is(Rpc.MEMBER_LIST) && members != null) {
             call.sendHeaders(new Metadata());
             call.sendMessage(members.list().toByteArray());
             call.close(Status.OK, new Metadata());
@@ -173,10 +179,10 @@ public final class EtcdProxy implements AutoCloseable {
     }
 
     private LocalCall route(EtcdMethod method, ServerCall<byte[], byte[]> call, Metadata headers) {
-        if (method.is(EtcdMethod.WATCH)) {
+        if (method.is(Rpc.WATCH)) {
             return watches.startCall(call, headers);
         }
-        if (method.is(EtcdMethod.KEEP_ALIVE)) {
+        if (method.is(Rpc.LEASE_KEEP_ALIVE)) {
             return renewals.startCall(call, headers);
         }
         PassThroughCall forwarding = new PassThroughCall(method, call, headers, upstream, views);

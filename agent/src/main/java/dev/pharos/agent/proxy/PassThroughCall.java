@@ -11,6 +11,7 @@ import dev.pharos.client.internal.channel.ForwardedCall;
 import dev.pharos.client.internal.channel.LeaderRequirement;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -108,9 +109,9 @@ final class PassThroughCall extends LocalCall {
             forwarded.halfClose();
         } else if (request == null) {
             end(Status.INTERNAL.withDescription("a unary call has no request"));
-        } else if (method.is(EtcdMethod.RANGE)) {
+        } else if (method.is(Rpc.RANGE)) {
             parse(RangeRequest.parser(), request).ifPresent(range -> views.read(new RangeRead(range, request)));
-        } else if (method.is(EtcdMethod.TXN)) {
+        } else if (method.is(Rpc.TXN)) {
             forwardTxn(request);
         } else {
             forwardUnary(request, method.leaderRequirement(), method.retryPolicy());

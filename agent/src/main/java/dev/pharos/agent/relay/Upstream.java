@@ -23,14 +23,14 @@ public final class Upstream {
      */
     public static final Duration MAX_WAIT = Duration.ofSeconds(4);
 
-    private final FairBudget responseMemory =
-            new FairBudget(Runtime.getRuntime().maxMemory() / 4);
+    private final FairBudget responseMemory;
     private final ClusterChannel channel;
     private final EventLoop loop;
     private long newestRevision;
     private boolean isAway;
 
-    public Upstream(ClusterChannel channel) {
+    public Upstream(ClusterChannel channel, FairBudget responseMemory) {
+        this.responseMemory = responseMemory;
         this.channel = channel;
         this.loop = (EventLoop) channel.eventLoop();
     }

@@ -64,6 +64,7 @@ final class PrefixView {
     private final Bytes prefix;
     private final KeyRange keys;
     private final long maxBytes;
+    private volatile long heldBytes;
     private final ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(10));
     private final Queue<Waiter> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::revision));
 
@@ -97,6 +98,11 @@ final class PrefixView {
     /** Whether the view is receiving the changes, as far as is known. */
     boolean isLive() {
         return watch != null && watch.isCreated && !watch.isStalled;
+    }
+
+    /** Thread-safe. */
+    long heldBytes() {
+        return heldBytes;
     }
 
     /** Whether the view is live and has at least this revision. */
@@ -200,7 +206,8 @@ final class PrefixView {
                     ? request.getRevision()
                     : page.getHeader().getRevision();
             page.getKvsList().forEach(loaded::put);
-            if (loaded.sizeBytes() > maxBytes) {
+            heldBytes = loaded.sizeBytes();
+            if (heldBytes > maxBytes) {
                 dropTooLarge();
             } else if (page.getMore()) {
                 loadPage(nextPage(request, page).setRevision(revision).build(), loaded, revisionBefore);
@@ -242,6 +249,7 @@ final class PrefixView {
 
     private void dropTooLarge() {
         entries = null;
+        heldBytes = 0;
         stopWatch("its keys take more than " + maxBytes + " bytes; raise --follow-max-bytes, or follow less");
         upstream.later(TOO_LARGE_DELAY, this::load);
     }
@@ -360,7 +368,8 @@ final class PrefixView {
                     .build();
             isStalled = false;
             isProgressPending &= response.getWatchId() != ALL_WATCHES;
-            if (current.sizeBytes() > maxBytes) {
+            heldBytes = current.sizeBytes();
+            if (heldBytes > maxBytes) {
                 dropTooLarge();
                 return;
             }

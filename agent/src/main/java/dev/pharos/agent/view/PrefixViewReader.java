@@ -134,6 +134,11 @@ public final class PrefixViewReader {
         return views.stream().filter(PrefixView::isLive).count();
     }
 
+    /** Returns the memory that the views take. Thread-safe. */
+    public long heldBytes() {
+        return views.stream().mapToLong(PrefixView::heldBytes).sum();
+    }
+
     /** Returns the reasons why the cluster doesn't let the agent follow prefixes. Thread-safe. */
     public List<String> refusals() {
         return views.stream().flatMap(view -> view.refusal().stream()).toList();

@@ -1,5 +1,6 @@
 package dev.pharos.agent.watch;
 
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.agent.relay.LocalCall;
 import dev.pharos.agent.relay.ReadProbes;
 import dev.pharos.agent.relay.Upstream;
@@ -21,7 +22,6 @@ import java.util.stream.Stream;
  * they have the same credentials, so the cluster itself decides who may see each event.
  */
 public final class SharedWatches {
-    private static final long MAX_HISTORY_BYTES = 32 << 20;
     private static final long MAX_FEED_HISTORY_BYTES = 4 << 20;
 
     private final Upstream upstream;
@@ -135,7 +135,7 @@ public final class SharedWatches {
     /** Returns how much a feed may keep of the events that its fastest subscriber has taken. */
     long historyLimitBytes(WatchFeed feed) {
         return sharedFeeds.contains(feed)
-                ? Math.min(MAX_FEED_HISTORY_BYTES, MAX_HISTORY_BYTES / sharedFeeds.size())
+                ? Math.min(MAX_FEED_HISTORY_BYTES, AgentMemoryPlan.WATCH_HISTORY_BYTES / sharedFeeds.size())
                 : 0;
     }
 }

@@ -25,6 +25,7 @@ import dev.pharos.wire.internal.UndoPlan;
 import dev.pharos.wire.internal.UndoPlan.Scope;
 import dev.pharos.wire.internal.UndoPlan.State;
 import dev.pharos.wire.internal.UndoPlan.Step;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
@@ -276,7 +277,7 @@ public final class UndoCommand implements Command {
                         .filter(step -> step.action() == action)
                         .forEach(step -> table.row(
                                 label(action),
-                                ConsolePages.printable(step.key().toStringUtf8()),
+                                TerminalText.line(step.key().toStringUtf8()),
                                 excerpt(step.then()),
                                 excerpt(step.now()),
                                 step.now().getModRevision() == 0
@@ -313,7 +314,7 @@ public final class UndoCommand implements Command {
         }
 
         private static String excerpt(KeyValue pair) {
-            String text = ConsolePages.printable(pair.getValue()
+            String text = TerminalText.line(pair.getValue()
                     .substring(0, Math.min(SHOWN_CHARS, pair.getValue().size()))
                     .toStringUtf8());
             return pair.getCreateRevision() == 0

@@ -1,7 +1,5 @@
 package dev.pharos.cli.config;
 
-import static dev.pharos.cli.operate.ConsolePages.printable;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.arguments.CommandSyntax;
@@ -22,6 +20,7 @@ import dev.pharos.wire.internal.config.ConfigMarker;
 import dev.pharos.wire.internal.config.ConfigState;
 import dev.pharos.wire.internal.config.ConfigVersion;
 import dev.pharos.wire.internal.config.InvalidConfigException;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.value.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -192,7 +191,7 @@ public final class ConfigCommands {
                 ConfigFormat.check(key, content);
             } catch (InvalidConfigException invalid) {
                 problems.add("  "
-                        + printable(String.valueOf(invalid.getMessage())
+                        + TerminalText.line(String.valueOf(invalid.getMessage())
                                 .substring(store.folder.prefix().length())));
             }
         });
@@ -269,12 +268,13 @@ public final class ConfigCommands {
 
     private long publishInSteps(ConfigDiff diff, SortedMap<String, Bytes> target, int count, String message)
             throws InterruptedException {
-        try (Canary canary = new Canary(store, command.signals(), line -> say(printable(line)))) {
+        try (Canary canary = new Canary(store, command.signals(), line -> say(TerminalText.line(line)))) {
             canary.run(diff.keys(), target, count, command.arguments().duration("canary-time"));
             return store.publish(diff.before(), target, origin(message));
         } catch (Canary.FailedException failure) {
             throw new IllegalStateException(
-                    "nothing was published, because " + printable(String.valueOf(failure.getMessage())), failure);
+                    "nothing was published, because " + TerminalText.line(String.valueOf(failure.getMessage())),
+                    failure);
         }
     }
 
@@ -333,7 +333,7 @@ public final class ConfigCommands {
     }
 
     private String abbreviate(List<String> keys) {
-        return printable(String.join(
+        return TerminalText.line(String.join(
                         ", ",
                         keys.stream()
                                 .limit(SHOWN_KEYS)
@@ -376,9 +376,9 @@ public final class ConfigCommands {
                 table.row(
                         Long.toString(version.number()),
                         origin.time().toString(),
-                        printable(origin.author()),
+                        TerminalText.line(origin.author()),
                         abbreviate(keys),
-                        printable(origin.message().lines().findFirst().orElse("")));
+                        TerminalText.line(origin.message().lines().findFirst().orElse("")));
                 JsonObject row = new JsonObject();
                 row.addProperty("version", version.number());
                 row.addProperty("time", origin.time().toString());

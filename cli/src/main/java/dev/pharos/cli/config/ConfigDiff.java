@@ -6,8 +6,8 @@ import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
 import com.github.difflib.patch.Patch;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import dev.pharos.cli.operate.ConsolePages;
 import dev.pharos.wire.internal.config.ConfigVersion;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.value.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ record ConfigDiff(Map<String, Bytes> before, Map<String, Bytes> after) {
         List<String> hunks = UnifiedDiffUtils.generateUnifiedDiff("", "", old, patch, CONTEXT_LINES);
         return hunks.stream()
                 .skip(2)
-                .map(line -> ConsolePages.printable(line.replace("\t", "    ").replace("\uFEFF", "")) + "\n")
+                .map(line -> TerminalText.line(line.replace("\t", "    ").replace("\uFEFF", "")) + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -49,7 +49,7 @@ record ConfigDiff(Map<String, Bytes> before, Map<String, Bytes> after) {
         StringBuilder text = new StringBuilder();
         for (String key : keys()) {
             String hunks = unified(key);
-            text.append("=== " + ConsolePages.printable(key) + " (" + action(key)
+            text.append("=== " + TerminalText.line(key) + " (" + action(key)
                             + (hunks.isEmpty() && action(key).equals("changed") ? ", only in the ends of lines" : "")
                             + ")\n")
                     .append(hunks);

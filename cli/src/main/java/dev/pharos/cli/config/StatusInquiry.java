@@ -1,7 +1,5 @@
 package dev.pharos.cli.config;
 
-import static dev.pharos.cli.operate.ConsolePages.printable;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.output.AlignedColumns;
@@ -11,6 +9,7 @@ import dev.pharos.wire.internal.config.ConfigMarker;
 import dev.pharos.wire.internal.config.ConfigQuestion;
 import dev.pharos.wire.internal.config.ConfigReport;
 import dev.pharos.wire.internal.config.ConfigState;
+import dev.pharos.wire.internal.text.TerminalText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -54,11 +53,11 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                     ConfigReport report = each.getValue();
                     String version = state.versionOf(report.state());
                     table.row(
-                            printable(applicationOf(each.getKey())),
-                            printable(report.instance()),
+                            TerminalText.line(applicationOf(each.getKey())),
+                            TerminalText.line(report.instance()),
                             version,
                             report.summary(),
-                            printable(report.details()));
+                            TerminalText.line(report.details()));
                     JsonObject row = new JsonObject();
                     row.addProperty("application", applicationOf(each.getKey()));
                     row.addProperty("instance", report.instance());

@@ -12,7 +12,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Checks an agent through its HTTP API: its contact with the cluster, its registrations, and its links. */
@@ -21,6 +23,10 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
 
     private static final Pattern BROKEN_LINK =
             Pattern.compile("(?m)^pharos_agent_link_state\\{prefix=\"(.*)\",site=\"(.*)\",state=\"(stale|dropped)\"}");
+
+    private static final Pattern MEMORY =
+            Pattern.compile("(?m)^pharos_agent_memory_(limit_)?bytes\\{part=\"(.*)\"} (\\d+)$");
+    private static final Pattern TRUNCATED = Pattern.compile("(?m)^pharos_agent_truncated_services ([1-9]\\d*)$");
 
     void run() throws InterruptedException {
         HttpClient http = HttpClient.newBuilder()
@@ -47,7 +53,9 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                                 "Check its --endpoints and the grants of its user, then the cluster:",
                                 "pharos doctor"));
             }
-            checkLinks(get(http, "/metrics").body());
+            String metrics = get(http, "/metrics").body();
+            checkLinks(metrics);
+            checkMemory(metrics);
             diagnosis.checked.add("the agent at " + address + ", with " + services.size() + " definitions");
         } catch (IOException | JsonParseException | IllegalStateException failure) {
             diagnosis.add(
@@ -109,5 +117,32 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
                         "The copy of " + link.group(1) + " from the site " + link.group(2) + " is " + link.group(3),
                         "",
                         new Remedy("Check that the agents with --import reach the other site:", "pharos sites list")));
+    }
+
+    private void checkMemory(String metrics) {
+        Map<String, Long> used = new HashMap<>();
+        MEMORY.matcher(metrics).results().forEach(sample -> {
+            long bytes = Long.parseLong(sample.group(3));
+            if (sample.group(1) == null) {
+                used.put(sample.group(2), bytes);
+            } else {
+                diagnosis.memory.add(
+                        sample.group(2).equals("total") ? 0 : diagnosis.memory.size(),
+                        new Diagnosis.MemoryPart(
+                                "the agent", sample.group(2), used.getOrDefault(sample.group(2), 0L), bytes));
+            }
+        });
+        TRUNCATED
+                .matcher(metrics)
+                .results()
+                .forEach(count -> diagnosis.add(
+                        "services-truncated",
+                        false,
+                        "The agent ignores records of " + count.group(1)
+                                + " of the services, which exceed their share of its memory",
+                        "",
+                        new Remedy(
+                                "Make their instances smaller, or give the agent a larger heap. Its log names the services:",
+                                "journalctl -u pharos-agent | grep 'records of the service'")));
     }
 }

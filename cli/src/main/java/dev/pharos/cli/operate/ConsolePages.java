@@ -9,6 +9,7 @@ import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.RenderRequest;
 import io.grpc.Status;
@@ -66,16 +67,12 @@ public record ConsolePages(Client client, Duration callTimeout) {
 
     static List<String> strings(JsonObject json, String name) {
         return json.getAsJsonArray(name).asList().stream()
-                .map(text -> printable(text.getAsString()))
+                .map(text -> TerminalText.line(text.getAsString()))
                 .toList();
     }
 
     /** Returns a field for a terminal; empty if it is missing. Clients choose the names of keys and users. */
     static String text(JsonObject json, String name) {
-        return json.has(name) ? printable(json.get(name).getAsString()) : "";
-    }
-
-    public static String printable(String text) {
-        return text.replaceAll("\\p{C}", "?");
+        return json.has(name) ? TerminalText.line(json.get(name).getAsString()) : "";
     }
 }

@@ -173,6 +173,13 @@ public final class DoctorCommand implements Command {
             diagnosis.checked.add(ConsolePages.text(page, "services") + " services");
         }
         diagnosis.skipped.addAll(ConsolePages.strings(page, "skipped"));
+        for (JsonObject part : ConsolePages.objects(page, "memory")) {
+            diagnosis.memory.add(new Diagnosis.MemoryPart(
+                    ConsolePages.text(part, "process"),
+                    ConsolePages.text(part, "part"),
+                    part.get("usedBytes").getAsLong(),
+                    part.get("limitBytes").getAsLong()));
+        }
     }
 
     private void addFiles(JsonObject overview, ConsolePages pages) throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.pharos.cli.output;
 
+import dev.pharos.wire.internal.text.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +28,7 @@ public final class AlignedColumns {
     public AlignedColumns row(String... cells) {
         List<String> row = new ArrayList<>();
         for (String cell : cells) {
-            row.add(cell.isEmpty() ? "-" : cell);
+            row.add(cell.isEmpty() ? "-" : TerminalText.line(cell));
         }
         rows.add(row);
         return this;

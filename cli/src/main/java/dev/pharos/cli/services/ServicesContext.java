@@ -16,6 +16,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.registry.SiteLink;
@@ -204,13 +205,13 @@ public final class ServicesContext implements AutoCloseable {
 
     /** Prints a result in the requested format. */
     public void print(Supplier<String> text, Supplier<JsonElement> json) {
-        String output = isJson ? json.get() + "\n" : text.get();
+        String output = isJson ? TerminalText.json(json.get() + "\n") : TerminalText.lines(text.get());
         command.out().print(ByteText.ofUnicode(output)).flush();
     }
 
     /** Prints a warning to standard error. */
     public void warn(String text) {
-        command.printDiagnostic(ByteText.ofUnicode(text));
+        command.printDiagnostic(ByteText.ofUnicode(TerminalText.lines(text)));
     }
 
     @Override

@@ -102,8 +102,7 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
                 context.client(),
                 context.keys(),
                 context.keys().rootPrefix(),
-                SelfPreservationOptions.defaults(),
-                Optional.empty())) {
+                ServiceCatalog.Options.of(SelfPreservationOptions.defaults()))) {
             SortedMap<String, List<SiteShare>> shares = new TreeMap<>();
             Futures.await(catalog.ready().orTimeout(1, TimeUnit.MINUTES))
                     .forEach((name, service) -> shares.put(name, service.sites()));

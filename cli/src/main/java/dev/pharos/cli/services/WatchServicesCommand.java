@@ -10,6 +10,7 @@ import dev.pharos.cli.services.output.SettingsChange;
 import dev.pharos.discovery.catalog.CatalogUpdate;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
+import dev.pharos.wire.internal.text.TerminalText;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -17,7 +18,6 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +45,10 @@ public final class WatchServicesCommand implements Command {
             context.client().kv().withTimeout(context.timeout()).get(prefix);
             ShutdownSignals signals = command.signals();
             try (ServiceCatalog catalog = ServiceCatalog.open(
-                    context.client(), context.keys(), prefix, SelfPreservationOptions.defaults(), Optional.empty())) {
+                    context.client(),
+                    context.keys(),
+                    prefix,
+                    ServiceCatalog.Options.of(SelfPreservationOptions.defaults()))) {
                 follow(catalog, context, command, signals);
             }
         }
@@ -86,6 +89,8 @@ public final class WatchServicesCommand implements Command {
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         object.addProperty("time", now.toString());
         LocalTime time = LocalTime.ofInstant(now, ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
-        context.print(() -> DateTimeFormatter.ISO_LOCAL_TIME.format(time) + "  " + text + "\n", () -> object);
+        context.print(
+                () -> DateTimeFormatter.ISO_LOCAL_TIME.format(time) + "  " + TerminalText.line(text) + "\n",
+                () -> object);
     }
 }

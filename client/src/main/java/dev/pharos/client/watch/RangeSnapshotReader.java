@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** Reads the keys of a watch at a single revision, which the results contain. Thread-safe. */
 // The ignored futures are the last stages of their chains.
@@ -39,7 +40,12 @@ final class RangeSnapshotReader {
 
     /** Reads all keys page by page. Cancelling the future stops reading. */
     CompletableFuture<GetResult> read(Get request) {
-        PagedRead read = new PagedRead(kv.scan(request));
+        return read(request, any -> true);
+    }
+
+    /** Reads all keys, and returns some of them. The count of the result includes the others. */
+    CompletableFuture<GetResult> read(Get request, Predicate<KeyValue> keeps) {
+        PagedRead read = new PagedRead(kv.scan(request), keeps);
         read.readNext();
         return read.result;
     }
@@ -86,7 +92,11 @@ final class RangeSnapshotReader {
         private final List<KeyValue> pairs = new ArrayList<>();
         private final CompletableFuture<GetResult> result = new CompletableFuture<>();
 
-        PagedRead(Scan scan) {
+        private final Predicate<KeyValue> keeps;
+        private long count;
+
+        PagedRead(Scan scan, Predicate<KeyValue> keeps) {
+            this.keeps = keeps;
             this.scan = scan;
         }
 
@@ -95,11 +105,12 @@ final class RangeSnapshotReader {
                 if (failure != null) {
                     result.completeExceptionally(failure);
                 } else if (page.isEmpty()) {
-                    result.complete(new GetResult(scan.revision(), pairs, pairs.size(), false));
+                    result.complete(new GetResult(scan.revision(), pairs, count, false));
                 } else if (result.isDone()) {
                     scan.close();
                 } else {
-                    pairs.addAll(page);
+                    count += page.size();
+                    page.stream().filter(keeps).forEach(pairs::add);
                     readNext();
                 }
             });

@@ -1,6 +1,7 @@
 package dev.pharos.client.watch;
 
 import dev.pharos.client.internal.watch.ResumingWatchStream;
+import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.internal.watch.WatchNotification;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.GetResult;
@@ -21,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +75,7 @@ final class WatchSession {
         this.client = client;
         this.startPolicy = startPolicy;
         this.executor = client.dispatcher().serialExecutor();
-        this.known = new KnownKeys(!options.has(Option.FAIL_ON_COMPACTION));
+        this.known = new KnownKeys(!options.has(Option.FAIL_ON_COMPACTION) && !(listener instanceof SelectiveListener));
     }
 
     WatchOptions options() {
@@ -134,7 +136,15 @@ final class WatchSession {
     }
 
     private void deliverSnapshot() {
-        read(client.reader().read(allKeys()), this::deliverSnapshot, failure -> retry(failure, this::deliverSnapshot));
+        Predicate<KeyValue> keeps = any -> true;
+        if (listener instanceof SelectiveListener selective) {
+            selective.onLoadStarted();
+            keeps = selective::keeps;
+        }
+        read(
+                client.reader().read(allKeys(), keeps),
+                this::deliverSnapshot,
+                failure -> retry(failure, this::deliverSnapshot));
     }
 
     private void deliverSnapshot(GetResult state) {
@@ -230,6 +240,8 @@ final class WatchSession {
     private void onEventsLost(CallFailedException failure) {
         if (options.has(Option.FAIL_ON_COMPACTION)) {
             end(failure);
+        } else if (listener instanceof SelectiveListener) {
+            deliverSnapshot();
         } else {
             resync();
         }

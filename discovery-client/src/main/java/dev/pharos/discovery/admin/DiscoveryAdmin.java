@@ -79,7 +79,9 @@ public final class DiscoveryAdmin {
         update(keys.settingsKey(service), (key, previous) -> {
             ServiceSettings next = update.apply(previous.map(pair -> DiscoveryJsonCodec.decodeSettings(pair.value()))
                     .orElse(ServiceSettings.EMPTY));
-            return next.values().isEmpty() ? Delete.key(key) : Put.of(key, DiscoveryJsonCodec.encode(next));
+            return next.values().isEmpty()
+                    ? Delete.key(key)
+                    : Put.of(key, DiscoveryJsonCodec.encode(DiscoveryJsonCodec.requireReadable(next)));
         });
     }
 

@@ -29,6 +29,8 @@ final class CatalogKeySpace {
     private final DiscoveryKeys keys;
     private final InstanceCodec codec;
     private final Optional<Path> file;
+    private final CatalogBudget budget;
+    private final CatalogBudget.Ledger ledger;
     private final Set<ParsedKey> malformedKeys = ConcurrentHashMap.newKeySet();
     private final Set<Path> files = ConcurrentHashMap.newKeySet();
 
@@ -37,7 +39,9 @@ final class CatalogKeySpace {
      * @param keys where overrides and settings are; with another format there are none, and none are found
      * @param file the cache file
      */
-    CatalogKeySpace(String prefix, DiscoveryKeys keys, InstanceCodec codec, Optional<Path> file) {
+    CatalogKeySpace(String prefix, DiscoveryKeys keys, InstanceCodec codec, Optional<Path> file, CatalogBudget budget) {
+        this.budget = budget;
+        this.ledger = budget.open(codec);
         this.prefix = prefix;
         this.keys = keys;
         this.codec = codec;
@@ -56,20 +60,25 @@ final class CatalogKeySpace {
     CatalogKeySpace copyOf(SiteKeys site, String suffix) {
         DiscoveryKeys copy = site.copyOf(keys);
         InstanceCodec imported = InstanceCodec.of(copy, instance -> instance.importedFrom(site.site()));
-        return new CatalogKeySpace(site.copyPrefix() + prefix, copy, imported, useFile(suffix));
+        return new CatalogKeySpace(site.copyPrefix() + prefix, copy, imported, useFile(suffix), budget);
     }
 
     PrefixCache openCache(Client client) {
-        return open(client, prefix, useFile(""));
+        return PrefixCache.openBounded(client, prefix, useFile(""), ledger);
+    }
+
+    long serviceBytes() {
+        return budget.serviceBytes();
+    }
+
+    Set<String> truncatedServices() {
+        return ledger.truncated();
     }
 
     PrefixCache openLinks(Client client, String linkPrefix) {
-        return open(client, linkPrefix, useFile(".links"));
-    }
-
-    private static PrefixCache open(Client client, String prefix, Optional<Path> file) {
-        return file.map(path -> PrefixCache.open(client, prefix, path))
-                .orElseGet(() -> PrefixCache.open(client, prefix));
+        return useFile(".links")
+                .map(path -> PrefixCache.open(client, linkPrefix, path))
+                .orElseGet(() -> PrefixCache.open(client, linkPrefix));
     }
 
     private Optional<Path> useFile(String suffix) {

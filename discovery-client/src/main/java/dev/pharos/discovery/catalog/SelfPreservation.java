@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
 import java.time.Duration;
@@ -39,6 +40,10 @@ final class SelfPreservation {
     private static final int RENEWALS_PER_TTL = 3;
 
     private final SelfPreservationOptions options;
+    /** A service that keeps replacing its instances must not fill the memory with lost ones. */
+    private final long maxLostBytes;
+
+    private long lostBytes;
     private ServiceSnapshot snapshot = ServiceSnapshot.EMPTY;
     /** Instances that were lost within the window, or are preserved. */
     private final Map<String, LostInstance> losses = new LinkedHashMap<>();
@@ -54,13 +59,18 @@ final class SelfPreservation {
     private long spreadNanos;
 
     /** @param isConfirmed whether it stays removed: it was lost before the losses that may be too many */
-    private record LostInstance(ServiceInstance instance, long lostAtNanos, boolean isConfirmed) {
+    private record LostInstance(ServiceInstance instance, long bytes, long lostAtNanos, boolean isConfirmed) {
+        LostInstance(ServiceInstance instance, long lostAtNanos) {
+            this(instance, DiscoveryJsonCodec.heapBytes(instance), lostAtNanos, false);
+        }
+
         LostInstance confirmed() {
-            return new LostInstance(instance, lostAtNanos, true);
+            return new LostInstance(instance, bytes, lostAtNanos, true);
         }
     }
 
-    SelfPreservation(SelfPreservationOptions options) {
+    SelfPreservation(SelfPreservationOptions options, long maxLostBytes) {
+        this.maxLostBytes = maxLostBytes;
         this.options = options;
     }
 
@@ -80,6 +90,12 @@ final class SelfPreservation {
 
     void applySettings(ServiceSettings settings) {
         snapshot = snapshot.with(settings);
+    }
+
+    void setTruncated(boolean isTruncated) {
+        if (isTruncated != snapshot.isTruncated()) {
+            snapshot = snapshot.withTruncated(isTruncated);
+        }
     }
 
     /** Sets the TTL of the instances' leases: the longer it is, the further apart the leases expire. */
@@ -112,13 +128,17 @@ final class SelfPreservation {
             losses.replaceAll((id, loss) -> snapshot.preserved().contains(id) ? loss : loss.confirmed());
         }
         lastLossNanos = nowNanos;
-        losses.put(instance.id(), new LostInstance(instance, nowNanos, false));
+        LostInstance loss = new LostInstance(instance, nowNanos);
+        if (lostBytes + loss.bytes() <= maxLostBytes) {
+            lostBytes += loss.bytes();
+            losses.put(instance.id(), loss);
+        }
     }
 
     /** Restores a loss of an earlier run, unless the instance is registered. */
     void restoreLoss(ServiceInstance instance, long lostAtNanos) {
         if (snapshot.find(instance.id()).isEmpty()) {
-            losses.putIfAbsent(instance.id(), new LostInstance(instance, lostAtNanos, false));
+            losses.putIfAbsent(instance.id(), new LostInstance(instance, lostAtNanos));
         }
     }
 
@@ -153,6 +173,7 @@ final class SelfPreservation {
             }
             return isExpired;
         });
+        lostBytes = losses.values().stream().mapToLong(LostInstance::bytes).sum();
         if (isMassLoss(current)) {
             losses.values().stream()
                     .filter(loss -> !loss.isConfirmed()

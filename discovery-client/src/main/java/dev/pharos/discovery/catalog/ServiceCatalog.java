@@ -52,6 +52,9 @@ import org.pcollections.HashTreePMap;
  * <p><b>Limit.</b> A dead instance can therefore stay in the catalog for a while: until its lease expires, or after a
  * mass loss until self-preservation ends.
  *
+ * <p><b>Memory.</b> A service whose records exceed the {@link CatalogBudget} lacks some of them; see {@link
+ * ServiceSnapshot#isTruncated}. Other services are not affected.
+ *
  * <p><b>Other sites.</b> A service with the setting {@code failover} or {@code home} also has the instances of the
  * other sites that get its calls now; see {@link ServiceSnapshot#sites}.
  *
@@ -92,6 +95,7 @@ public final class ServiceCatalog implements AutoCloseable {
     /** Preserved instances that refuse connections, until the next update removes them. */
     private final List<ServiceInstance> refused = new ArrayList<>();
 
+    private Set<String> truncated = Set.of();
     private boolean acceptsLosses;
     /** Whether services that appear wait for their other sites, so that no first call goes to the wrong one. */
     private boolean awaitsSites;
@@ -126,15 +130,12 @@ public final class ServiceCatalog implements AutoCloseable {
      * Opens a catalog of all services or one. Doesn't block; see {@link #ready}.
      *
      * @param prefix {@link DiscoveryKeys#rootPrefix} or {@link DiscoveryKeys#servicePrefix}
-     * @param file the cache file: the catalog starts with its contents and keeps it up to date, so that a program can
-     *     start while the registry is unavailable
      */
-    public static ServiceCatalog open(
-            Client client, DiscoveryKeys keys, String prefix, SelfPreservationOptions options, Optional<Path> file) {
+    public static ServiceCatalog open(Client client, DiscoveryKeys keys, String prefix, Options options) {
         return new ServiceCatalog(
                 client,
-                new CatalogKeySpace(prefix, keys, InstanceCodec.of(keys), file),
-                options,
+                new CatalogKeySpace(prefix, keys, InstanceCodec.of(keys), options.file(), options.budget()),
+                options.selfPreservation(),
                 catalog -> new SiteFailover(catalog, keys.rootPrefix()));
     }
 
@@ -142,18 +143,17 @@ public final class ServiceCatalog implements AutoCloseable {
      * Opens a catalog of the services of one site, without failover. That of another site is empty while no link
      * provides a usable copy.
      */
-    public static ServiceCatalog openSite(
-            Client client, Source source, SelfPreservationOptions options, Optional<Path> file) {
-        CatalogKeySpace original =
-                new CatalogKeySpace(source.prefix(), source.keys(), InstanceCodec.of(source.keys()), file);
+    public static ServiceCatalog openSite(Client client, Source source, Options options) {
+        CatalogKeySpace original = new CatalogKeySpace(
+                source.prefix(), source.keys(), InstanceCodec.of(source.keys()), options.file(), options.budget());
         if (source.site().equals(SiteShare.LOCAL)) {
-            return new ServiceCatalog(client, original, options, catalog -> SiteOverlay.NONE);
+            return new ServiceCatalog(client, original, options.selfPreservation(), catalog -> SiteOverlay.NONE);
         }
         SiteKeys site = new SiteKeys(source.site());
         return new ServiceCatalog(
                 client,
                 original.copyOf(site, ""),
-                options,
+                options.selfPreservation(),
                 catalog -> new ImportedSite(catalog, site, source.keys().rootPrefix()));
     }
 
@@ -167,6 +167,20 @@ public final class ServiceCatalog implements AutoCloseable {
     public record Source(String site, DiscoveryKeys keys, String prefix) {}
 
     /**
+     * How a catalog keeps its services.
+     *
+     * @param file the catalog starts with its contents and keeps it up to date, so that a program can start while the
+     *     registry is unavailable
+     */
+    public record Options(SelfPreservationOptions selfPreservation, Optional<Path> file, CatalogBudget budget) {
+        /** Returns options without a file, and with the default limit for each service. */
+        public static Options of(SelfPreservationOptions selfPreservation) {
+            return new Options(
+                    selfPreservation, Optional.empty(), CatalogBudget.perService(CatalogBudget.DEFAULT_SERVICE_BYTES));
+        }
+    }
+
+    /**
      * Opens a catalog of instances in another format. Doesn't block; see {@link #ready}.
      *
      * @hidden
@@ -176,7 +190,12 @@ public final class ServiceCatalog implements AutoCloseable {
             Client client, InstanceCodec instanceCodec, String prefix, SelfPreservationOptions options) {
         return new ServiceCatalog(
                 client,
-                new CatalogKeySpace(prefix, DiscoveryKeys.defaults(), instanceCodec, Optional.empty()),
+                new CatalogKeySpace(
+                        prefix,
+                        DiscoveryKeys.defaults(),
+                        instanceCodec,
+                        Optional.empty(),
+                        CatalogBudget.perService(CatalogBudget.DEFAULT_SERVICE_BYTES)),
                 options,
                 catalog -> SiteOverlay.NONE);
     }
@@ -202,7 +221,7 @@ public final class ServiceCatalog implements AutoCloseable {
      * @param since how long ago they were lost
      */
     public synchronized void reportMissing(String service, Collection<ServiceInstance> instances, Duration since) {
-        SelfPreservation preservation = preservations.computeIfAbsent(service, first -> new SelfPreservation(options));
+        SelfPreservation preservation = preservationOf(service);
         instances.forEach(instance -> preservation.restoreLoss(instance, System.nanoTime() - since.toNanos()));
         evaluate(Set.of(service), cache.snapshot().revision());
     }
@@ -292,12 +311,20 @@ public final class ServiceCatalog implements AutoCloseable {
                 affected.add(key.service());
             });
         }
+        Set<String> nowTruncated = keySpace.truncatedServices();
+        Stream.concat(truncated.stream(), nowTruncated.stream())
+                .filter(name -> truncated.contains(name) != nowTruncated.contains(name))
+                .forEach(affected::add);
+        truncated = nowTruncated;
         evaluate(affected, update.after().revision());
     }
 
+    private SelfPreservation preservationOf(String service) {
+        return preservations.computeIfAbsent(service, first -> new SelfPreservation(options, keySpace.serviceBytes()));
+    }
+
     private void apply(ParsedKey key, PrefixSnapshot registry, Optional<KeyValue> pair) {
-        SelfPreservation preservation =
-                preservations.computeIfAbsent(key.service(), first -> new SelfPreservation(options));
+        SelfPreservation preservation = preservationOf(key.service());
         keySpace.forgetMalformed(key);
         switch (key.keyType()) {
             case INSTANCE -> updateInstance(key, keySpace.decodeInstance(key, pair, registry), preservation);
@@ -327,7 +354,8 @@ public final class ServiceCatalog implements AutoCloseable {
         HashPMap<String, ServiceSnapshot> next = services;
         Set<String> changed = new LinkedHashSet<>();
         for (String name : names) {
-            SelfPreservation preservation = preservations.computeIfAbsent(name, first -> new SelfPreservation(options));
+            SelfPreservation preservation = preservationOf(name);
+            preservation.setTruncated(truncated.contains(name));
             preservation.evaluate(System.nanoTime());
             ServiceSnapshot seen = overlay(name, preservation, revision);
             if (seen != snapshot(name)) {

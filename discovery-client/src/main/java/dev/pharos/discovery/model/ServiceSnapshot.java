@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
 public final class ServiceSnapshot {
     /** The snapshot of an unknown service. */
     public static final ServiceSnapshot EMPTY = new ServiceSnapshot(
-            0, TreePMap.empty(), HashTreePSet.empty(), HashTreePSet.empty(), ServiceSettings.EMPTY, null);
+            0, TreePMap.empty(), HashTreePSet.empty(), HashTreePSet.empty(), ServiceSettings.EMPTY, null, false);
 
     private final long revision;
     private final TreePMap<String, ServiceInstance> byId;
@@ -29,6 +29,7 @@ public final class ServiceSnapshot {
     private final MapPSet<String> draining;
     private final ServiceSettings settings;
     private final @Nullable Sites sites;
+    private final boolean isTruncated;
 
     private record Sites(List<SiteShare> shares, ServiceSnapshot stored) {}
 
@@ -41,7 +42,9 @@ public final class ServiceSnapshot {
             MapPSet<String> preserved,
             MapPSet<String> draining,
             ServiceSettings settings,
-            @Nullable Sites sites) {
+            @Nullable Sites sites,
+            boolean isTruncated) {
+        this.isTruncated = isTruncated;
         this.revision = revision;
         this.byId = byId;
         this.preserved = preserved;
@@ -52,7 +55,7 @@ public final class ServiceSnapshot {
 
     /** Returns this snapshot with another revision. */
     public ServiceSnapshot withRevision(long newRevision) {
-        return new ServiceSnapshot(newRevision, byId, preserved, draining, settings, sites);
+        return new ServiceSnapshot(newRevision, byId, preserved, draining, settings, sites, isTruncated);
     }
 
     /** Adds or replaces an instance. */
@@ -61,21 +64,28 @@ public final class ServiceSnapshot {
         MapPSet<String> nowDraining =
                 instance.status() == InstanceStatus.DRAINING ? draining.plus(id) : draining.minus(id);
         return new ServiceSnapshot(
-                revision, byId.plus(id, instance), preserved.minus(id), nowDraining, settings, sites);
+                revision, byId.plus(id, instance), preserved.minus(id), nowDraining, settings, sites, isTruncated);
     }
 
     public ServiceSnapshot with(ServiceSettings others) {
-        return new ServiceSnapshot(revision, byId, preserved, draining, others, sites);
+        return new ServiceSnapshot(revision, byId, preserved, draining, others, sites, isTruncated);
     }
 
     public ServiceSnapshot without(String id) {
-        return new ServiceSnapshot(revision, byId.minus(id), preserved.minus(id), draining.minus(id), settings, sites);
+        return new ServiceSnapshot(
+                revision, byId.minus(id), preserved.minus(id), draining.minus(id), settings, sites, isTruncated);
     }
 
     /** Adds an instance that the registry has lost and self-preservation keeps. */
     public ServiceSnapshot withPreserved(ServiceInstance lost) {
         return new ServiceSnapshot(
-                revision, byId.plus(lost.id(), lost), preserved.plus(lost.id()), draining, settings, sites);
+                revision,
+                byId.plus(lost.id(), lost),
+                preserved.plus(lost.id()),
+                draining,
+                settings,
+                sites,
+                isTruncated);
     }
 
     /**
@@ -85,7 +95,26 @@ public final class ServiceSnapshot {
      */
     @Internal
     public ServiceSnapshot withSites(List<SiteShare> shares, ServiceSnapshot stored) {
-        return new ServiceSnapshot(revision, byId, preserved, draining, settings, new Sites(shares, stored));
+        return new ServiceSnapshot(
+                revision, byId, preserved, draining, settings, new Sites(shares, stored), isTruncated);
+    }
+
+    /**
+     * Returns this snapshot with another result of {@link #isTruncated}.
+     *
+     * @hidden
+     */
+    @Internal
+    public ServiceSnapshot withTruncated(boolean lacksRecords) {
+        return new ServiceSnapshot(revision, byId, preserved, draining, settings, sites, lacksRecords);
+    }
+
+    /**
+     * Returns whether records of the service were left out, because they exceed the memory that this process has for one
+     * service. The instances that are here can still be called.
+     */
+    public boolean isTruncated() {
+        return isTruncated;
     }
 
     /**
@@ -153,13 +182,13 @@ public final class ServiceSnapshot {
 
     /** Whether there are neither instances nor settings. */
     public boolean isEmpty() {
-        return byId.isEmpty() && settings.values().isEmpty();
+        return byId.isEmpty() && settings.values().isEmpty() && !isTruncated;
     }
 
     @Override
     public String toString() {
         String preservedText = preserved.isEmpty() ? "" : ", lost by the registry but preserved: " + preserved.size();
-        return "instances: " + size() + ", taking calls: " + available().size() + preservedText + ", revision: "
-                + revision;
+        return "instances: " + size() + ", taking calls: " + available().size() + preservedText
+                + (isTruncated ? ", truncated" : "") + ", revision: " + revision;
     }
 }

@@ -22,6 +22,7 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.InstanceAttributes;
@@ -95,7 +96,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             RegistrationRequest request,
             DetectedAddress address,
             DiscoveryMetrics metrics) {
-        ServiceInstance instance = request.instance(address.host(), Instant.now());
+        ServiceInstance instance = DiscoveryJsonCodec.requireReadable(request.instance(address.host(), Instant.now()));
         boolean isChecked = !request.options().checks().isEmpty();
         this.client = client;
         this.access = new RegistryAccess(client);
@@ -286,7 +287,7 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      */
     public synchronized void update(UnaryOperator<ServiceInstance> change) {
         ServiceInstance current = published.instance();
-        ServiceInstance next = change.apply(current);
+        ServiceInstance next = DiscoveryJsonCodec.requireReadable(change.apply(current));
         if (!next.service().equals(current.service()) || !next.id().equals(current.id())) {
             throw new IllegalArgumentException(
                     "service and id of an instance cannot change; register another one: " + published.label());

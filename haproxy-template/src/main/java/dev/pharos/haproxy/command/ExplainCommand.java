@@ -8,6 +8,7 @@ import dev.pharos.haproxy.files.LineDiff;
 import dev.pharos.haproxy.files.TextFile;
 import dev.pharos.haproxy.registry.RegistrySnapshot;
 import dev.pharos.haproxy.status.StatusReport;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.ServiceSettings;
@@ -53,8 +54,8 @@ final class ExplainCommand implements Callable<Integer> {
             conflict(sight).ifPresent(reason -> out.println("conflict: " + reason));
             DiscoveryKeys keys = new DiscoveryKeys(options.registry.folder);
             for (KeyValue pair : preview.registry().catalog().rawSnapshot().withPrefix(keys.servicePrefix(service))) {
-                out.println(pair.key().toUtf8() + " @" + pair.modRevision() + " "
-                        + pair.value().toUtf8());
+                out.println(TerminalText.line(pair.key().toUtf8() + " @" + pair.modRevision() + " "
+                        + pair.value().toUtf8()));
                 ServiceSnapshot without = keys.parse(pair.key())
                         .map(key -> key.keyType() == KeyType.SETTINGS
                                 ? serviceSnapshot.with(ServiceSettings.EMPTY)

@@ -154,6 +154,7 @@ final class RunCommand implements Callable<Integer> {
                         client, options.registry.source(options.files.cacheFiles()), debouncer::signal);
                 SyncTarget target = options.target(debouncer::signal)) {
             registry.follow(keys);
+            registry.memoryPlan().addTo(syncStatus.metrics());
             SyncPipeline pipeline = options.delivery(target);
             Synchronizer synchronizer = new Synchronizer(registry, pipeline, state, syncStatus);
             if (once) {

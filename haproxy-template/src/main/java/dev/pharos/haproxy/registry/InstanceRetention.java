@@ -2,6 +2,7 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
@@ -26,12 +27,15 @@ import java.util.Map;
  */
 final class InstanceRetention {
     private final RetentionOptions retentionOptions;
+    private final long maxBytes;
     private final Map<String, KnownInstance> known = new LinkedHashMap<>();
     private ServiceSettings settings = ServiceSettings.EMPTY;
 
     private record KnownInstance(ServiceInstance instance, long seen) {}
 
-    InstanceRetention(RetentionOptions retentionOptions) {
+    /** @param maxBytes bounds the lost instances of a service that keeps replacing them */
+    InstanceRetention(RetentionOptions retentionOptions, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.retentionOptions = retentionOptions;
     }
 
@@ -65,8 +69,12 @@ final class InstanceRetention {
                 known.remove(instance.id());
             }
         }
+        long lostBytes = 0;
         for (Iterator<KnownInstance> each = known.values().iterator(); each.hasNext(); ) {
-            if (nanos - each.next().seen() > retentionOptions.timeout().toNanos()) {
+            KnownInstance next = each.next();
+            boolean isGone = now.find(next.instance().id()).isEmpty();
+            lostBytes += isGone ? DiscoveryJsonCodec.heapBytes(next.instance()) : 0;
+            if (nanos - next.seen() > retentionOptions.timeout().toNanos() || (isGone && lostBytes > maxBytes)) {
                 each.remove();
             }
         }

@@ -43,6 +43,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     private final Client client;
     private final RegistrySourceOptions options;
     private final Runnable whenChanged;
+    private final GeneratorMemoryPlan memoryPlan = new GeneratorMemoryPlan();
     private final ServiceCatalog catalog;
     private final long openedAt = System.nanoTime();
     private final Map<String, InstanceRetention> memories = new HashMap<>();
@@ -66,8 +67,8 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
                 client,
                 options.keys(),
                 options.keys().rootPrefix(),
-                options.guard(),
-                Optional.of(options.cacheFiles().services()));
+                new ServiceCatalog.Options(
+                        options.guard(), Optional.of(options.cacheFiles().services()), memoryPlan.registry()));
         this.claims = new ClaimHistory(client, options.keys(), options.cacheFiles(), whenChanged);
         this.resolver =
                 new HostResolver(HostResolver::askSystem, options.cacheFiles().hosts(), whenChanged);
@@ -87,7 +88,10 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     }
 
     private InstanceRetention memory(String name) {
-        return memories.computeIfAbsent(name, first -> new InstanceRetention(options.retentionOptions()));
+        return memories.computeIfAbsent(
+                name,
+                first -> new InstanceRetention(
+                        options.retentionOptions(), memoryPlan.registry().serviceBytes()));
     }
 
     @Override
@@ -142,6 +146,10 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
     /** Returns how old the state is at most. */
     public Duration age() {
         return catalog.age();
+    }
+
+    public GeneratorMemoryPlan memoryPlan() {
+        return memoryPlan;
     }
 
     /** Returns the catalog of services, without retained instances. */

@@ -176,6 +176,11 @@ public final class Synchronizer {
     private void accept(RegistrySnapshot active, RenderResult rendered) {
         Refusals refusals = new Refusals().addAll(quarantine.held()).addAll(rendered.refused());
         malformedKeys.stream().sorted(Comparator.comparing(ParsedKey::id)).forEach(refusals::add);
+        active.services().forEach((name, service) -> {
+            if (service.isTruncated()) {
+                refusals.add(name, "some of its records are ignored: they exceed its share of the memory");
+            }
+        });
         status.held(quarantine.held().keySet());
         status.conflicts(refusals.toMap())
                 .forEach(news -> LOG.log(System.Logger.Level.WARNING, "a service does without: {0}", news));

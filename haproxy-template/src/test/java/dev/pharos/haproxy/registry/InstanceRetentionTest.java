@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class InstanceRetentionTest {
-    private final InstanceRetention retention = new InstanceRetention(RetentionOptions.defaults());
+    private final InstanceRetention retention = new InstanceRetention(RetentionOptions.defaults(), 1 << 20);
     private final ServiceSnapshot both = members(instance("s", "a", 1), instance("s", "b", 2));
 
     @Test

@@ -3,7 +3,10 @@ package dev.pharos.kvstore.alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
+import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /** The active alarms of the cluster (etcd: AlarmStore). Changed on the apply thread, read on any thread. */
@@ -20,6 +23,14 @@ public final class AlarmStore {
 
     public Set<Alarm> active() {
         return standing;
+    }
+
+    /** Returns the active alarms of a type as messages; those of all types for {@code NONE}. */
+    public List<AlarmMember> list(AlarmType type) {
+        return standing.stream()
+                .map(Alarm::toMessage)
+                .filter(alarm -> type == AlarmType.NONE || alarm.getAlarm() == type)
+                .toList();
     }
 
     public boolean isActive(Kind kind) {

@@ -1,7 +1,6 @@
 package dev.pharos.kvstore.apply;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthStore;
 import dev.pharos.kvstore.auth.Authorizer;
@@ -9,6 +8,7 @@ import dev.pharos.kvstore.auth.PasswordHashes;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalAuthenticateRequest;
@@ -37,17 +37,8 @@ final class AuthCommands {
         AuthInfo proposer = new AuthInfo(
                 request.getHeader().getUsername(), request.getHeader().getAuthRevision());
         Authorizer authorizer = new Authorizer(auth.state(), leases, state -> proposer);
-        if (request.hasPut()) {
-            authorizer.checkPut(request.getPut());
-        } else if (request.hasTxn()) {
-            authorizer.checkTxn(request.getTxn());
-        } else if (request.hasDeleteRange()) {
-            authorizer.checkDelete(request.getDeleteRange());
-        } else if (request.hasRange()) {
-            authorizer.checkRange(request.getRange());
-        } else if (request.hasLeaseRevoke()) {
-            authorizer.requireLease(Access.WRITE, request.getLeaseRevoke().getID());
-        } else if (changeOf(request).isPresent()) {
+        Rpc.visitCommand(request, authorizer);
+        if (changeOf(request).isPresent()) {
             authorizer.requireRoot();
         }
     }

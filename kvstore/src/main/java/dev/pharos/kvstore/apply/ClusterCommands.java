@@ -5,10 +5,8 @@ import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
 import dev.pharos.kvstore.cluster.ClusterStateStore;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
-import dev.pharos.wire.proto.etcdserverpb.AlarmMember;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
-import dev.pharos.wire.proto.etcdserverpb.AlarmType;
 import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.membershippb.ClusterMemberAttrSetRequest;
@@ -54,17 +52,14 @@ final class ClusterCommands {
     private AppliedResult alarm(AlarmRequest request, CommandContext command) {
         AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(command.header());
         switch (request.getAction()) {
-            case GET ->
-                alarms.active().stream()
-                        .filter(alarm -> request.getAlarm() == AlarmType.NONE || typeOf(alarm) == request.getAlarm())
-                        .forEach(alarm -> response.addAlarms(member(alarm)));
+            case GET -> response.addAllAlarms(alarms.list(request.getAlarm()));
             case ACTIVATE ->
                 alarmOf(request).ifPresent(alarm -> {
                     alarms.raise(alarm);
-                    response.addAlarms(member(alarm));
+                    response.addAlarms(alarm.toMessage());
                 });
             case DEACTIVATE ->
-                alarmOf(request).filter(alarms::clear).ifPresent(alarm -> response.addAlarms(member(alarm)));
+                alarmOf(request).filter(alarms::clear).ifPresent(alarm -> response.addAlarms(alarm.toMessage()));
             case UNRECOGNIZED -> {}
         }
         return AppliedResult.of(response.build());
@@ -76,16 +71,5 @@ final class ClusterCommands {
             case CORRUPT -> Optional.of(new Alarm(request.getMemberID(), Kind.CORRUPT));
             case NONE, UNRECOGNIZED -> Optional.empty();
         };
-    }
-
-    private static AlarmMember member(Alarm alarm) {
-        return AlarmMember.newBuilder()
-                .setMemberID(alarm.member())
-                .setAlarm(typeOf(alarm))
-                .build();
-    }
-
-    private static AlarmType typeOf(Alarm alarm) {
-        return alarm.kind() == Kind.NOSPACE ? AlarmType.NOSPACE : AlarmType.CORRUPT;
     }
 }

@@ -110,7 +110,8 @@ final class CommandExecutor {
     }
 
     private KvCommandExecutor executor(CommandContext command) {
-        return new KvCommandExecutor(command.txn(), leases, command.isAwaited());
+        return new KvCommandExecutor(
+                command.txn(), leases, command.isAwaited(), store.memoryLimits().txnReadBytes());
     }
 
     private AppliedResult txn(TxnRequest request, CommandContext command) {

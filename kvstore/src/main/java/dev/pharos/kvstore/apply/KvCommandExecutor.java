@@ -20,16 +20,16 @@ import java.util.Optional;
 
 /** Runs puts, deletes and ranges inside a store transaction, and attaches and detaches the keys of leases. */
 final class KvCommandExecutor implements RangeSource {
-    /** More than any estimate that was admitted. Writes that come between the estimate and the entry can cause it. */
-    private static final long MAX_READ_BYTES = Runtime.getRuntime().maxMemory() / 3;
 
     private final WriteTxn txn;
     private final LeaseStore leases;
     private final boolean awaited;
+    private final long maxReadBytes;
     private long readBytes;
 
     /** @param awaited whether a caller waits for the responses; previous pairs and ranges are not read otherwise */
-    KvCommandExecutor(WriteTxn txn, LeaseStore leases, boolean awaited) {
+    KvCommandExecutor(WriteTxn txn, LeaseStore leases, boolean awaited, long maxReadBytes) {
+        this.maxReadBytes = maxReadBytes;
         this.txn = txn;
         this.leases = leases;
         this.awaited = awaited;
@@ -120,6 +120,6 @@ final class KvCommandExecutor implements RangeSource {
 
     /** Whether further ranges are left out, so that the response must not be sent. */
     boolean hasReadTooMuch() {
-        return readBytes > MAX_READ_BYTES;
+        return readBytes > maxReadBytes;
     }
 }

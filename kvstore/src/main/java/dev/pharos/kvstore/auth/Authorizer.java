@@ -1,15 +1,9 @@
 package dev.pharos.kvstore.auth;
 
-import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.proto.etcdserverpb.Compare;
-import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
-import dev.pharos.wire.proto.etcdserverpb.PutRequest;
-import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
-import dev.pharos.wire.proto.etcdserverpb.RequestOp;
-import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.HashSet;
@@ -19,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the permissions for one request. Each method throws a {@link RequestRejectedException} whose advice names what
- * is missing. While authentication is disabled, everything is allowed. Used by one thread.
+ * is missing. As a {@link Rpc.Footprint}, it requires the permission for everything that it is told
+ * of. While authentication is disabled, everything is allowed. Used by one thread.
  */
-public final class Authorizer {
+public final class Authorizer implements Rpc.Footprint {
     private final AuthState state;
     private final LeaseStore leases;
     private final Caller caller;
@@ -66,6 +61,14 @@ public final class Authorizer {
         }
     }
 
+    /** Requires a user that exists. A certificate, or a token that etcd has signed, may outlast its user. */
+    public void requireExistingUser() {
+        requireUser();
+        if (state.isEnabled() && state.findUser(user()).isEmpty()) {
+            throw denied("");
+        }
+    }
+
     /** Requires credentials that were valid at the current auth revision. */
     public void requireCurrentUser() {
         if (state.isEnabled() && Long.compareUnsigned(info().revision(), state.revision()) < 0) {
@@ -83,13 +86,15 @@ public final class Authorizer {
         }
     }
 
-    public void requireRootOrUser(String name) {
+    @Override
+    public void readUser(String name) {
         if (!isRoot() && !user().equals(name)) {
             requireRoot();
         }
     }
 
-    public void requireRootOrRole(String role) {
+    @Override
+    public void readRole(String role) {
         if (!isRoot()
                 && state.findUser(user())
                         .filter(user -> user.getRolesList().contains(role))
@@ -106,62 +111,40 @@ public final class Authorizer {
         hasUsedGrant = true;
     }
 
-    public void checkRange(RangeRequest request) {
-        require(Access.READ, KeyRange.from(request.getKey(), request.getRangeEnd()));
+    @Override
+    public void readKeys(KeyRange keys) {
+        require(Access.READ, keys);
     }
 
-    /** A key that is attached to a lease takes part in deciding who may revoke it, so its other keys count, too. */
-    public void checkPut(PutRequest request) {
-        KeyRange key = KeyRange.from(request.getKey(), ByteString.EMPTY);
-        require(Access.WRITE, key);
-        if (request.getLease() != 0 && writableLeases.add(request.getLease())) {
-            requireLease(Access.WRITE, request.getLease());
-        }
-        if (request.getPrevKv()) {
-            require(Access.READ, key);
-        }
+    @Override
+    public void writeKeys(KeyRange keys) {
+        require(Access.WRITE, keys);
     }
 
-    public void checkDelete(DeleteRangeRequest request) {
-        KeyRange range = KeyRange.from(request.getKey(), request.getRangeEnd());
-        require(Access.WRITE, range);
-        if (request.getPrevKv()) {
-            require(Access.READ, range);
-        }
+    @Override
+    public void readLease(long id) {
+        requireLease(Access.READ, id);
     }
 
-    /** Checks the comparisons and both branches, at every level of nesting. */
-    public void checkTxn(TxnRequest request) {
-        for (Compare compare : request.getCompareList()) {
-            require(Access.READ, KeyRange.from(compare.getKey(), compare.getRangeEnd()));
-        }
-        checkBranch(request.getSuccessList());
-        checkBranch(request.getFailureList());
-    }
-
-    private void checkBranch(List<RequestOp> operations) {
-        for (RequestOp operation : operations) {
-            switch (operation.getRequestCase()) {
-                case REQUEST_RANGE -> checkRange(operation.getRequestRange());
-                case REQUEST_PUT -> checkPut(operation.getRequestPut());
-                case REQUEST_DELETE_RANGE -> checkDelete(operation.getRequestDeleteRange());
-                case REQUEST_TXN -> checkTxn(operation.getRequestTxn());
-                case REQUEST_NOT_SET -> {}
-            }
+    @Override
+    public void writeLease(long id) {
+        if (writableLeases.add(id)) {
+            requireLease(Access.WRITE, id);
         }
     }
 
     /** Requires access to all keys that are attached to a lease. */
-    public void requireLease(Access access, long id) {
+    private void requireLease(Access access, long id) {
         if (!isRoot()) {
             requireLeaseKeys(access, leases.unsortedKeysOf(id));
         }
     }
 
-    public void requireAllLeases(Access access) {
+    @Override
+    public void readAllLeases() {
         if (!isRoot()) {
             for (long id : leases.ids()) {
-                requireLease(access, id);
+                readLease(id);
             }
         }
     }

@@ -35,6 +35,7 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     private final StoreSizeTracker sizeTracker;
     private final RecordLookup lookup;
     private final ReadViewCache cache;
+    private final StoreOptions.Memory memory;
     private final DeadKeyQueue keyQueue;
     private final Compactor compactor;
     private final EventHistoryReader events;
@@ -56,7 +57,9 @@ public final class MvccStore implements AutoCloseable, EventHistory {
         this.keyQueue = new DeadKeyQueue();
         this.stage = new StagedChanges(backend, backend.newBatch(), index.edit(), sizeTracker, revisions);
         measure(index);
-        this.cache = new ReadViewCache(System::nanoTime, () -> options.oldIndexBytes() / Math.max(1, indexBytes()));
+        this.memory = options.memory();
+        this.cache =
+                new ReadViewCache(System::nanoTime, () -> options.memory().oldIndexBytes() / Math.max(1, indexBytes()));
         this.newest = viewOf(index, revisions.revision(), revisions.compactRevision());
         CompactionHashes hashes = new CompactionHashes(options.rememberedHashes());
         this.hash = new StoreHash(backend, this::view, hashes);
@@ -245,6 +248,15 @@ public final class MvccStore implements AutoCloseable, EventHistory {
     /** Returns about how much heap the key index uses. */
     public long indexBytes() {
         return indexBytes;
+    }
+
+    /** Returns at most how much the cached old indexes take, which share what has not changed with the current one. */
+    public long oldIndexBytes() {
+        return Math.min(memory.oldIndexBytes(), cache.size() * indexBytes());
+    }
+
+    public StoreOptions.Memory memoryLimits() {
+        return memory;
     }
 
     /**

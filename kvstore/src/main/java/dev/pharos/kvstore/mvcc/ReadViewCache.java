@@ -51,6 +51,10 @@ final class ReadViewCache {
         return cached == null ? null : cached.snapshot();
     }
 
+    synchronized int size() {
+        return byRevision.size();
+    }
+
     synchronized void forgetOld() {
         long now = nanoClock.getAsLong();
         long bound = Math.min(MAX_SNAPSHOTS, Math.max(1, affordable.getAsLong()));

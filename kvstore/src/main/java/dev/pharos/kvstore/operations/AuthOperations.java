@@ -2,7 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.AuthState;
-import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
@@ -17,12 +17,14 @@ public final class AuthOperations {
     /** Names are keys in a backup, which allows 32 KB. */
     public static final int MAX_REQUEST_BYTES = 16 * 1024;
 
-    /** Enough for more than 10,000 users with a role each. */
-    private static final long MAX_HEAP_BYTES = 12 << 20;
-
     private final MemberContext member;
+    private final WriteGate gate;
+    private final long maxHeapBytes;
 
-    public AuthOperations(MemberContext member) {
+    /** @param maxHeapBytes the memory for all users and roles */
+    public AuthOperations(MemberContext member, WriteGate gate, long maxHeapBytes) {
+        this.maxHeapBytes = maxHeapBytes;
+        this.gate = gate;
         this.member = member;
     }
 
@@ -32,7 +34,7 @@ public final class AuthOperations {
     }
 
     /** Proposes a change, and returns the header of the response. */
-    public CompletionStage<ResponseHeader> change(Caller caller, InternalRaftRequest.Builder request) {
+    public CompletionStage<ResponseHeader> change(Principal principal, InternalRaftRequest.Builder request) {
         boolean grows = request.hasAuthUserAdd()
                 || request.hasAuthUserGrantRole()
                 || request.hasAuthRoleAdd()
@@ -40,12 +42,12 @@ public final class AuthOperations {
         if (grows || request.hasAuthUserChangePassword()) {
             requireSmall(request.build());
         }
-        if (grows && member.auth().heapBytes() > MAX_HEAP_BYTES) {
+        if (grows && member.auth().heapBytes() > maxHeapBytes) {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE,
-                    "users and roles fill their " + (MAX_HEAP_BYTES >> 20) + " MiB; delete some that are unused");
+                    "users and roles fill their " + (maxHeapBytes >> 20) + " MiB; delete some that are unused");
         }
-        return member.propose(caller, request, ResponseHeader.class);
+        return gate.propose(principal, request, ResponseHeader.class);
     }
 
     public static void requireSmall(Message request) {

@@ -5,8 +5,6 @@ import dev.pharos.kvstore.mvcc.MvccStore;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
-import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
@@ -113,10 +111,7 @@ public final class AutoMaintenance {
         LOG.log(
                 Level.INFO,
                 "compacting the history before revision " + revision + " to make room: " + quota.describeUsage());
-        CompactionRequest.Builder request = CompactionRequest.newBuilder().setRevision(revision);
-        start(
-                "the compaction",
-                member.proposer().propose(InternalRaftRequest.newBuilder().setCompaction(request)));
+        start("the compaction", member.ownWrites().compact(revision));
     }
 
     private void start(String what, CompletionStage<?> step) {

@@ -1,22 +1,25 @@
 package dev.pharos.kvstore.operations;
 
-import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.MembershipChangeFactory;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.ClusterIds;
+import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterMember.Kind;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.LeaderForwarder.LeaderCall;
 import dev.pharos.raft.core.RaftStatus;
-import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.proto.etcdserverpb.EmptyResponse;
 import dev.pharos.wire.proto.etcdserverpb.Member;
+import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberPromoteRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberPromoteResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberRemoveResponse;
+import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberUpdateResponse;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import java.time.Clock;
@@ -24,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -36,6 +38,7 @@ public final class ClusterOperations {
     private static final double MIN_LEARNER_PROGRESS = 0.9;
 
     private final MemberContext member;
+    private final WriteGate gate;
     private final Optional<ReconfigurationCheck> check;
     private final LeaderForwarder leader;
     private final Clock clock;
@@ -49,11 +52,13 @@ public final class ClusterOperations {
 
     public ClusterOperations(
             MemberContext member,
+            WriteGate gate,
             ReconfigurationMode mode,
             PeerReachability reach,
             LeaderForwarder leader,
             Clock clock) {
         this.member = member;
+        this.gate = gate;
         this.check = mode == ReconfigurationMode.STRICT
                 ? Optional.of(new ReconfigurationCheck(member.memberId(), reach))
                 : Optional.empty();
@@ -75,12 +80,14 @@ public final class ClusterOperations {
     }
 
     /** Adds a member. It has no name and no client URLs until it has started. */
-    public CompletionStage<MemberAddResponse> add(List<String> peerUrls, Kind kind) {
+    public CompletionStage<MemberAddResponse> add(Principal principal, List<String> peerUrls, Kind kind) {
         requireFreeUrls(peerUrls, 0);
         check.ifPresent(rules -> rules.requireMayAdd(state(), kind));
         long id = ClusterIds.forAddedMember(peerUrls, clock.instant().getEpochSecond());
-        var added = new dev.pharos.kvstore.cluster.ClusterMember(id, "", peerUrls, List.of(), kind);
-        return change(requestId -> MembershipChangeFactory.add(added, requestId))
+        var added = new ClusterMember(id, "", peerUrls, List.of(), kind);
+        MemberAddRequest request =
+                MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).build();
+        return gate.changeMembership(principal, request, requestId -> MembershipChangeFactory.add(added, requestId))
                 .thenApply(changed -> MemberAddResponse.newBuilder()
                         .setHeader(header())
                         .setMember(message(added))
@@ -88,13 +95,14 @@ public final class ClusterOperations {
                         .build());
     }
 
-    public CompletionStage<MemberRemoveResponse> remove(long id) {
+    public CompletionStage<MemberRemoveResponse> remove(Principal principal, long id) {
         var leaving = requireMember(id);
         check.ifPresent(rules -> rules.requireMayRemove(state(), leaving));
         if (state().members().size() == 1) {
             throw new RequestRejectedException(EtcdError.NOT_ENOUGH_STARTED_MEMBERS);
         }
-        return change(requestId -> MembershipChangeFactory.remove(id, requestId))
+        MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
+        return gate.changeMembership(principal, request, requestId -> MembershipChangeFactory.remove(id, requestId))
                 .thenApply(changed -> MemberRemoveResponse.newBuilder()
                         .setHeader(header())
                         .addAllMembers(members())
@@ -102,10 +110,16 @@ public final class ClusterOperations {
     }
 
     /** Promotes a learner. Only the leader knows how much of the log the learner has, so the leader decides. */
-    public CompletionStage<MemberPromoteResponse> promote(long id, String token) {
+    public CompletionStage<MemberPromoteResponse> promote(Principal principal, long id, String token) {
         requireMember(id);
-        return leader.call(new LeaderCall<>(
-                        () -> promoteAsLeader(id), there -> leader.client().promote(there, id, token)))
+        MemberPromoteRequest request =
+                MemberPromoteRequest.newBuilder().setID(id).build();
+        return gate.forward(
+                        principal,
+                        request,
+                        () -> leader.call(new LeaderCall<>(
+                                () -> promoteAsLeader(id),
+                                there -> leader.client().promote(there, id, token))))
                 .thenApply(done -> MemberPromoteResponse.newBuilder()
                         .setHeader(header())
                         .addAllMembers(members())
@@ -118,7 +132,7 @@ public final class ClusterOperations {
      *
      * @return the members after the promotion
      */
-    public CompletionStage<List<dev.pharos.kvstore.cluster.ClusterMember>> promoteAsLeader(long id) {
+    public CompletionStage<List<ClusterMember>> promoteAsLeader(long id) {
         return attempt(() -> promoteReady(id)).whenComplete((members, failure) -> {
             if (failure == null) {
                 member.listener().learnerPromoted();
@@ -138,14 +152,14 @@ public final class ClusterOperations {
         }
     }
 
-    private CompletionStage<List<dev.pharos.kvstore.cluster.ClusterMember>> promoteReady(long id) {
+    private CompletionStage<List<ClusterMember>> promoteReady(long id) {
         var learner = requireMember(id);
         return requireCaughtUp(id).thenCompose(ready -> {
             if (!learner.isLearner()) {
                 throw new RequestRejectedException(EtcdError.MEMBER_NOT_LEARNER);
             }
             check.ifPresent(rules -> rules.requireMayPromote(state()));
-            return change(requestId -> MembershipChangeFactory.promote(learner, requestId));
+            return member.ownWrites().promote(learner).thenApply(done -> state().sorted());
         });
     }
 
@@ -170,30 +184,23 @@ public final class ClusterOperations {
     }
 
     /** Changes the peer URLs of a member. */
-    public CompletionStage<MemberUpdateResponse> update(long id, List<String> peerUrls) {
+    public CompletionStage<MemberUpdateResponse> update(Principal principal, long id, List<String> peerUrls) {
         requireMember(id);
         requireFreeUrls(peerUrls, id);
-        var changed = dev.pharos.kvstore.cluster.ClusterMember.voter(id, peerUrls);
-        return change(requestId -> MembershipChangeFactory.update(changed, requestId))
+        var changed = ClusterMember.voter(id, peerUrls);
+        MemberUpdateRequest request = MemberUpdateRequest.newBuilder()
+                .setID(id)
+                .addAllPeerURLs(peerUrls)
+                .build();
+        return gate.changeMembership(
+                        principal, request, requestId -> MembershipChangeFactory.update(changed, requestId))
                 .thenApply(done -> MemberUpdateResponse.newBuilder()
                         .setHeader(header())
                         .addAllMembers(members())
                         .build());
     }
 
-    private CompletionStage<List<dev.pharos.kvstore.cluster.ClusterMember>> change(
-            LongFunction<MembershipChange> change) {
-        return member.proposer()
-                .changeMembership(change)
-                .thenApply(ClusterOperations::accepted)
-                .thenApply(done -> state().sorted());
-    }
-
-    private static EmptyResponse accepted(AppliedResult appliedResult) {
-        return appliedResult.response(EmptyResponse.class);
-    }
-
-    private dev.pharos.kvstore.cluster.ClusterMember requireMember(long id) {
+    private ClusterMember requireMember(long id) {
         return state().member(id).orElseThrow(() -> new RequestRejectedException(EtcdError.MEMBER_NOT_FOUND));
     }
 
@@ -223,7 +230,7 @@ public final class ClusterOperations {
         return state().sorted().stream().map(ClusterOperations::message).toList();
     }
 
-    private static Member message(dev.pharos.kvstore.cluster.ClusterMember member) {
+    private static Member message(ClusterMember member) {
         return Member.newBuilder()
                 .setID(member.id())
                 .setName(member.name())

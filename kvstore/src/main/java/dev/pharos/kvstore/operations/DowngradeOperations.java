@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.DowngradeTarget;
 import dev.pharos.kvstore.cluster.EtcdVersions;
@@ -22,8 +23,10 @@ public final class DowngradeOperations {
     private static final String FIRST_WITH_DOWNGRADES = "3.5.0";
 
     private final MemberContext member;
+    private final WriteGate gate;
 
-    public DowngradeOperations(MemberContext member) {
+    public DowngradeOperations(MemberContext member, WriteGate gate) {
+        this.gate = gate;
         this.member = member;
     }
 
@@ -35,12 +38,14 @@ public final class DowngradeOperations {
     }
 
     /** Executes a downgrade request. The response contains the current cluster version. */
-    public CompletionStage<DowngradeResponse> run(DowngradeRequest request) {
+    public CompletionStage<DowngradeResponse> run(Principal principal, DowngradeRequest request) {
         return switch (request.getAction()) {
             case VALIDATE -> validate(request.getVersion()).thenApply(target -> response());
             case ENABLE ->
-                validate(request.getVersion()).thenCompose(this::enable).thenApply(enabled -> response());
-            case CANCEL -> cancel().thenApply(cancelled -> response());
+                validate(request.getVersion())
+                        .thenCompose(target -> enable(principal, target))
+                        .thenApply(enabled -> response());
+            case CANCEL -> cancel(principal).thenApply(cancelled -> response());
             case UNRECOGNIZED -> throw new RequestRejectedException(EtcdError.UNKNOWN_DOWNGRADE_ACTION);
         };
     }
@@ -61,27 +66,27 @@ public final class DowngradeOperations {
         });
     }
 
-    private CompletionStage<EmptyResponse> enable(String target) {
+    private CompletionStage<EmptyResponse> enable(Principal principal, String target) {
         if (EtcdVersions.isBelow(state().version(), FIRST_WITH_DOWNGRADES)) {
             throw new RequestRejectedException(EtcdError.NOT_CAPABLE);
         }
-        return propose(DowngradeInfoSetRequest.newBuilder().setEnabled(true).setVer(target));
+        return propose(
+                principal, DowngradeInfoSetRequest.newBuilder().setEnabled(true).setVer(target));
     }
 
     /** Cancelling succeeds even if no downgrade is active. */
-    private CompletionStage<EmptyResponse> cancel() {
+    private CompletionStage<EmptyResponse> cancel(Principal principal) {
         return member.reads().confirm().thenCompose(confirmed -> {
             DowngradeTarget downgrade = state().downgrade();
             return downgrade.isActive()
-                    ? propose(DowngradeInfoSetRequest.newBuilder())
+                    ? propose(principal, DowngradeInfoSetRequest.newBuilder())
                     : CompletableFuture.completedFuture(EmptyResponse.getDefaultInstance());
         });
     }
 
-    private CompletableFuture<EmptyResponse> propose(DowngradeInfoSetRequest.Builder request) {
-        return member.proposer()
-                .propose(InternalRaftRequest.newBuilder().setDowngradeInfoSet(request))
-                .thenApply(appliedResult -> appliedResult.response(EmptyResponse.class));
+    private CompletionStage<EmptyResponse> propose(Principal principal, DowngradeInfoSetRequest.Builder request) {
+        return gate.propose(
+                principal, InternalRaftRequest.newBuilder().setDowngradeInfoSet(request), EmptyResponse.class);
     }
 
     private DowngradeResponse response() {

@@ -1,11 +1,10 @@
 package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.Message;
-import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.RangeResponseMapper;
 import dev.pharos.kvstore.apply.RangeSource;
 import dev.pharos.kvstore.apply.ReadOnlyTxn;
-import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.model.RangeResult;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -18,8 +17,8 @@ import dev.pharos.kvstore.validation.RequestValidator;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.FairExecutor;
-import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -50,12 +49,10 @@ public final class KvOperations {
     private static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final MemberContext member;
-    private final QuotaEnforcer quota;
+    private final WriteGate gate;
     private final int maxTxnOperations;
     private final ResponseMemoryBudget answers;
     private final FairExecutor workers;
-    private final Caller caller;
-    private final Tenant tenant;
 
     /**
      * The limits of requests.
@@ -66,33 +63,12 @@ public final class KvOperations {
     public record KvLimits(int maxTxnOperations, ResponseMemoryBudget responseMemory) {}
 
     /** @param workers run reads that would block an event loop for too long */
-    public KvOperations(MemberContext member, QuotaEnforcer quota, KvLimits limits, FairExecutor workers) {
+    public KvOperations(MemberContext member, WriteGate gate, KvLimits limits, FairExecutor workers) {
         this.member = member;
-        this.quota = quota;
+        this.gate = gate;
         this.maxTxnOperations = limits.maxTxnOperations();
         this.answers = limits.responseMemory();
         this.workers = workers;
-        this.caller = Caller.ANONYMOUS;
-        this.tenant = Tenant.SERVER;
-    }
-
-    private KvOperations(KvOperations shared, Caller caller, Tenant tenant) {
-        this.member = shared.member;
-        this.quota = shared.quota;
-        this.maxTxnOperations = shared.maxTxnOperations;
-        this.answers = shared.answers;
-        this.workers = shared.workers;
-        this.caller = caller;
-        this.tenant = tenant;
-    }
-
-    /**
-     * Returns the same operations, with writes that are proposed for this caller. Reads are not authorized here.
-     *
-     * @param payer is charged for the memory of the operations
-     */
-    public KvOperations onBehalfOf(Caller other, Tenant payer) {
-        return new KvOperations(this, other, payer);
     }
 
     /** The consistency of a read. */
@@ -173,8 +149,8 @@ public final class KvOperations {
     }
 
     /** Callers in this process don't report when a response has been sent, so it only counts until it is built. */
-    private MemoryReservation reservationUntilBuilt() {
-        MemoryReservation reservation = answers.reserve(tenant);
+    private MemoryReservation reservationUntilBuilt(Principal principal) {
+        MemoryReservation reservation = answers.reserve(principal.tenant());
         reservation.responseSent();
         return reservation;
     }
@@ -184,82 +160,88 @@ public final class KvOperations {
      *
      * @param reservation the memory for the previous pair, if it is requested
      */
-    public CompletionStage<PutResponse> put(PutRequest request, MemoryReservation reservation) {
-        return after(quota.check(tenant, request), () -> {
+    public CompletionStage<PutResponse> put(Principal principal, PutRequest request, MemoryReservation reservation) {
+        InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setPut(request);
+        try {
             RequestValidator.validatePut(request);
-            if (quota.isClosedFor(request)) {
-                return noSpace();
-            }
-            return withMemory(
-                    reservation,
-                    ReadCost.bytes(request, member.store().view()),
-                    () -> quota.withLongKeys(
-                            tenant,
-                            quota.longKeyBytes(request),
-                            () -> propose(InternalRaftRequest.newBuilder().setPut(request), PutResponse.class)));
-        });
+        } catch (RequestRejectedException invalid) {
+            throw spaceErrorOr(invalid, command);
+        }
+        return withMemory(
+                reservation,
+                ReadCost.bytes(request, member.store().view()),
+                () -> gate.propose(principal, command, PutResponse.class));
     }
 
-    public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-        return deleteRange(request, reservationUntilBuilt());
+    /** As in etcd, a full store is reported before an invalid request. */
+    private RequestRejectedException spaceErrorOr(
+            RequestRejectedException invalid, InternalRaftRequest.Builder command) {
+        return gate.isFullFor(command) ? new RequestRejectedException(EtcdError.NO_SPACE) : invalid;
     }
 
-    public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, MemoryReservation reservation) {
+    public CompletionStage<DeleteRangeResponse> deleteRange(Principal principal, DeleteRangeRequest request) {
+        return deleteRange(principal, request, reservationUntilBuilt(principal));
+    }
+
+    public CompletionStage<DeleteRangeResponse> deleteRange(
+            Principal principal, DeleteRangeRequest request, MemoryReservation reservation) {
         RequestValidator.validateDeleteRange(request);
         boolean isPlain = request.getRangeEnd().isEmpty() && !request.getPrevKv();
         return withMemory(
                 reservation,
                 isPlain ? 0 : ReadCost.bytes(request, member.store().view()),
-                () -> propose(InternalRaftRequest.newBuilder().setDeleteRange(request), DeleteRangeResponse.class));
+                () -> gate.propose(
+                        principal,
+                        InternalRaftRequest.newBuilder().setDeleteRange(request),
+                        DeleteRangeResponse.class));
     }
 
-    public CompletionStage<TxnResponse> txn(TxnRequest request) {
-        return txn(request, reservationUntilBuilt());
+    public CompletionStage<TxnResponse> txn(Principal principal, TxnRequest request) {
+        return txn(principal, request, reservationUntilBuilt(principal));
     }
 
-    public CompletionStage<TxnResponse> txn(TxnRequest request, MemoryReservation reservation) {
-        return after(quota.check(tenant, request), () -> {
-            int operations = TxnValidator.validateOperations(request, maxTxnOperations);
-            if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP
-                    && ReadCost.isQuick(request, member.store().view())) {
-                return executeTxn(request, reservation, Runnable::run);
-            }
-            Executor worker = workers.of(tenant);
-            return CompletableFuture.supplyAsync(() -> executeTxn(request, reservation, worker), worker)
-                    .thenCompose(answer -> answer);
-        });
+    /** Runs a transaction. One that only reads is not authorized here. */
+    public CompletionStage<TxnResponse> txn(Principal principal, TxnRequest request, MemoryReservation reservation) {
+        int operations;
+        try {
+            operations = TxnValidator.validateOperations(request, maxTxnOperations);
+        } catch (RequestRejectedException invalid) {
+            throw spaceErrorOr(invalid, InternalRaftRequest.newBuilder().setTxn(request));
+        }
+        if (operations <= MAX_OPERATIONS_ON_EVENT_LOOP
+                && ReadCost.isQuick(request, member.store().view())) {
+            return executeTxn(principal, request, reservation, Runnable::run);
+        }
+        Executor worker = workers.of(principal.tenant());
+        return CompletableFuture.supplyAsync(() -> executeTxn(principal, request, reservation, worker), worker)
+                .thenCompose(answer -> answer);
     }
 
     /** @param reader runs a read-only transaction once the state is fresh enough */
     private CompletionStage<TxnResponse> executeTxn(
-            TxnRequest request, MemoryReservation reservation, Executor reader) {
-        TxnValidator.validateKeys(request);
-        if (TxnValidator.isReadOnly(request)) {
+            Principal principal, TxnRequest request, MemoryReservation reservation, Executor reader) {
+        InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setTxn(request);
+        try {
+            TxnValidator.validateKeys(request);
+        } catch (RequestRejectedException invalid) {
+            throw spaceErrorOr(invalid, command);
+        }
+        if (!Rpc.TXN.writes(request)) {
             Freshness freshness = Freshness.of(TxnValidator.isSerializable(request));
             return measure(
                     Read.TXN,
                     () -> awaitFreshness(freshness).thenComposeAsync(ready -> read(request, reservation), reader));
         }
-        if (quota.isClosedFor(request)) {
-            return noSpace();
-        }
         return withMemory(
                 reservation,
                 ReadCost.bytes(request, member.store().view()),
-                () -> quota.withLongKeys(
-                        tenant,
-                        quota.longKeyBytes(request),
-                        () -> propose(InternalRaftRequest.newBuilder().setTxn(request), TxnResponse.class)));
-    }
-
-    private static <T> CompletionStage<T> noSpace() {
-        return CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NO_SPACE));
+                () -> gate.propose(principal, command, TxnResponse.class));
     }
 
     private CompletionStage<TxnResponse> read(TxnRequest request, MemoryReservation reservation) {
         ReadView view = view();
         long bytes = ReadCost.bytes(request, view);
-        Executor executor = bytes <= MAX_BYTES_ON_EVENT_LOOP ? Runnable::run : workers.of(tenant);
+        Executor executor = bytes <= MAX_BYTES_ON_EVENT_LOOP ? Runnable::run : workers.of(reservation.tenant());
         Supplier<TxnResponse> reading =
                 () -> ReadOnlyTxn.run(request, new ViewReader(view), member.header(view.revision()));
         return withMemory(reservation, bytes, () -> CompletableFuture.supplyAsync(reading, executor));
@@ -290,29 +272,16 @@ public final class KvOperations {
     }
 
     /** Compacts the store. If the request is physical, waits until the compacted records are removed. */
-    public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
-        CompletionStage<AppliedResult> applied =
-                member.proposer().propose(InternalRaftRequest.newBuilder().setCompaction(request));
-        return applied.thenCompose(compacted -> {
-            CompactionResponse answer = compacted.response(CompactionResponse.class);
-            return request.getPhysical()
-                    ? compacted.backgroundWork().thenApply(removed -> answer)
-                    : CompletableFuture.completedFuture(answer);
-        });
-    }
-
-    /** As in etcd, the quota is checked before the request is validated. */
-    private static <T extends Message> CompletionStage<T> after(
-            CompletionStage<Void> check, Supplier<CompletionStage<T>> request) {
-        CompletableFuture<Void> checked = check.toCompletableFuture();
-        // Nearly always there is enough space and the check is complete.
-        return checked.isDone() && !checked.isCompletedExceptionally()
-                ? request.get()
-                : check.thenCompose(enough -> request.get());
-    }
-
-    private <T extends Message> CompletionStage<T> propose(InternalRaftRequest.Builder request, Class<T> type) {
-        return quota.admitAndPropose(caller, tenant, request, type);
+    public CompletionStage<CompactionResponse> compact(Principal principal, CompactionRequest request) {
+        CompletableFuture<CompletionStage<?>> removal = new CompletableFuture<>();
+        CompletionStage<CompactionResponse> applied =
+                gate.propose(principal, InternalRaftRequest.newBuilder().setCompaction(request), result -> {
+                    removal.complete(result.backgroundWork());
+                    return result.response(CompactionResponse.class);
+                });
+        return request.getPhysical()
+                ? applied.thenCompose(answer -> removal.join().thenApply(removed -> answer))
+                : applied;
     }
 
     /** Adapts a view for read-only transactions. */

@@ -1,6 +1,6 @@
 package dev.pharos.kvstore.operations;
 
-import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.lease.LeaseRenewals;
 import dev.pharos.kvstore.lease.LeaseStore;
@@ -9,7 +9,6 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.LeaderForwarder.LeaderCall;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
@@ -38,7 +37,7 @@ public final class LeaseOperations {
     private final MemberContext member;
     private final LeaseStore leases;
     private final LeaseRenewals renewals;
-    private final QuotaEnforcer quota;
+    private final WriteGate gate;
     private final LeaderForwarder leader;
 
     private final RenewalBatcher batcher = new RenewalBatcher(this::renewAll);
@@ -46,32 +45,30 @@ public final class LeaseOperations {
     /** A lease without keys is open to every user, so its id must not be guessed. */
     private final SecureRandom ids = new SecureRandom();
 
-    public LeaseOperations(MemberContext member, LeaseRenewals renewals, QuotaEnforcer quota, LeaderForwarder leader) {
+    public LeaseOperations(MemberContext member, LeaseRenewals renewals, WriteGate gate, LeaderForwarder leader) {
         this.leader = leader;
         this.member = member;
         this.leases = member.applied().leases();
         this.renewals = renewals;
-        this.quota = quota;
+        this.gate = gate;
     }
 
     /** Grants a lease and chooses its id if the request has none. */
-    public CompletionStage<LeaseGrantResponse> grant(Caller caller, Tenant tenant, LeaseGrantRequest request) {
+    public CompletionStage<LeaseGrantResponse> grant(Principal principal, LeaseGrantRequest request) {
         LeaseGrantRequest withId = request.getID() != 0
                 ? request
                 : request.toBuilder().setID(ids.nextLong(1, Long.MAX_VALUE)).build();
         InternalRaftRequest.Builder command = InternalRaftRequest.newBuilder().setLeaseGrant(withId);
-        return quota.checkLease(tenant)
-                .thenCompose(enough -> quota.admitAndPropose(caller, tenant, command, LeaseGrantResponse.class))
-                .thenApply(granted -> {
-                    // The log names users, but only this member knows an address.
-                    leases.assign(granted.getID(), tenant);
-                    return granted;
-                });
+        return gate.propose(principal, command, LeaseGrantResponse.class).thenApply(granted -> {
+            // The log names users, but only this member knows an address.
+            leases.assign(granted.getID(), principal.tenant());
+            return granted;
+        });
     }
 
-    public CompletionStage<LeaseRevokeResponse> revoke(Caller caller, Tenant tenant, LeaseRevokeRequest request) {
-        return quota.admitAndPropose(
-                caller, tenant, InternalRaftRequest.newBuilder().setLeaseRevoke(request), LeaseRevokeResponse.class);
+    public CompletionStage<LeaseRevokeResponse> revoke(Principal principal, LeaseRevokeRequest request) {
+        return gate.propose(
+                principal, InternalRaftRequest.newBuilder().setLeaseRevoke(request), LeaseRevokeResponse.class);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.alarm.Alarm;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.cluster.EtcdVersions;
@@ -8,6 +9,7 @@ import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.KeyValueHash;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentResponse;
@@ -26,6 +28,7 @@ import java.util.concurrent.Executor;
 /** The status of the member, alarms, hashes, defragmentation and leadership transfer. Thread-safe. */
 public final class MaintenanceOperations {
     private final MemberContext member;
+    private final WriteGate gate;
     private final QuotaEnforcer quota;
     private final StoreMaintenance maintenance;
     private final LeaderTransfer transfer;
@@ -34,6 +37,7 @@ public final class MaintenanceOperations {
     /** @param worker runs work that would block an event loop for too long */
     public MaintenanceOperations(
             MemberContext member,
+            WriteGate gate,
             QuotaEnforcer quota,
             StoreMaintenance maintenance,
             LeaderTransfer transfer,
@@ -41,6 +45,7 @@ public final class MaintenanceOperations {
         this.transfer = transfer;
         this.maintenance = maintenance;
         this.member = member;
+        this.gate = gate;
         this.quota = quota;
         this.worker = worker;
     }
@@ -80,10 +85,17 @@ public final class MaintenanceOperations {
         return errors;
     }
 
-    public CompletionStage<AlarmResponse> alarm(AlarmRequest request) {
-        return member.proposer()
-                .propose(InternalRaftRequest.newBuilder().setAlarm(request))
-                .thenApply(appliedResult -> appliedResult.response(AlarmResponse.class));
+    /** Lists, raises or clears alarms. Any user may list them, so unlike in etcd, that does not add a log entry. */
+    public CompletionStage<AlarmResponse> alarm(Principal principal, AlarmRequest request) {
+        if (Rpc.ALARM.writes(request)) {
+            return gate.propose(principal, InternalRaftRequest.newBuilder().setAlarm(request), AlarmResponse.class);
+        }
+        return member.reads()
+                .confirm()
+                .thenApply(confirmed -> AlarmResponse.newBuilder()
+                        .setHeader(member.header())
+                        .addAllAlarms(member.applied().alarms().list(request.getAlarm()))
+                        .build());
     }
 
     /** Starts a defragmentation and returns; the files are rewritten in the background. */

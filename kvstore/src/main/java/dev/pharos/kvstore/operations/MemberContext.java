@@ -1,6 +1,5 @@
 package dev.pharos.kvstore.operations;
 
-import com.google.protobuf.Message;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.apply.ReplicatedState;
 import dev.pharos.kvstore.auth.AuthState;
@@ -11,9 +10,7 @@ import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.raft.core.RaftStatus;
 import dev.pharos.raft.node.RaftNode;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
@@ -51,11 +48,9 @@ public record MemberContext(
         return new Authorizer(auth(), applied().leases(), caller);
     }
 
-    /** Proposes a command of a caller, whose permissions are checked when it is applied. */
-    public <T extends Message> CompletionStage<T> propose(
-            Caller caller, InternalRaftRequest.Builder request, Class<T> responseType) {
-        return proposer.proposeAs(() -> caller.identify(auth()), request)
-                .thenApply(result -> result.response(responseType));
+    /** Returns the writes that the member makes by itself. Those of clients go through the {@link WriteGate}. */
+    public MemberWrites ownWrites() {
+        return new MemberWrites(proposer, listener);
     }
 
     public RaftStatus status() {

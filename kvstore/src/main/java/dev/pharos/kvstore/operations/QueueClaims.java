@@ -1,5 +1,6 @@
 package dev.pharos.kvstore.operations;
 
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.ChangeBatch;
@@ -59,12 +60,11 @@ public final class QueueClaims {
     /**
      * Starts a call, whose permissions and lengths are checked. Completing the future ends a wait.
      *
-     * @param kv proposes for the caller
-     * @param loop the current thread, which runs all steps
+     *  @param loop the current thread, which runs all steps
      */
     public CompletableFuture<ClaimResponse> claim(
-            KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
-        Call call = new Call(kv, request, loop);
+            KvOperations kv, Principal principal, ClaimRequest request, ScheduledExecutorService loop) {
+        Call call = new Call(kv, principal, request, loop);
         call.after(kv.awaitFreshness(Freshness.LINEARIZABLE), fresh -> call.look());
         // If the caller gives up, its items must not stay reserved for a proposal that may be lost.
         call.response.whenCompleteAsync((response, failure) -> call.unchoose(), loop);
@@ -106,6 +106,7 @@ public final class QueueClaims {
     /** Owned by its event loop. */
     private final class Call {
         private final KvOperations kv;
+        private final Principal principal;
         private final ClaimRequest request;
         private final ScheduledExecutorService loop;
         private final Bytes name;
@@ -114,8 +115,9 @@ public final class QueueClaims {
         private final List<IndexEntry> taken = new ArrayList<>();
         private int looks;
 
-        Call(KvOperations kv, ClaimRequest request, ScheduledExecutorService loop) {
+        Call(KvOperations kv, Principal principal, ClaimRequest request, ScheduledExecutorService loop) {
             this.kv = kv;
+            this.principal = principal;
             this.request = request;
             this.loop = loop;
             this.name = Bytes.fromByteString(request.getName());
@@ -229,7 +231,7 @@ public final class QueueClaims {
                     .addCompare(hasModRevision(fence, request.getFenceRevision() + 1).toBuilder()
                             .setResult(Compare.CompareResult.LESS));
             taken.forEach(item -> addClaim(txn, item));
-            after(kv.txn(txn.build()), result -> {
+            after(kv.txn(principal, txn.build()), result -> {
                 if (result.getSucceeded()) {
                     response.complete(responseOf(result));
                 } else {

@@ -3,20 +3,15 @@ package dev.pharos.kvstore.operations;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
-import dev.pharos.kvstore.apply.AppliedResult;
-import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.SpaceReserve.Space;
-import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.Tenant;
-import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
@@ -58,7 +53,6 @@ public final class QuotaEnforcer {
     private final MemberContext member;
     private final long quotaBytes;
     private final long heapShareBytes;
-    private final TenantQuotas tenants;
     private final SpaceReserve storeReserve;
     private final SpaceReserve memoryReserve;
 
@@ -81,39 +75,57 @@ public final class QuotaEnforcer {
      * @param heapShareBytes the heap that the key index and the leases may use
      * @param hasReserve whether heavy writers are refused before the store is full
      */
-    public QuotaEnforcer(
-            MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve, TenantQuotas tenants) {
+    public QuotaEnforcer(MemberContext member, long quotaBytes, long heapShareBytes, boolean hasReserve) {
         this.member = member;
         this.quotaBytes = quotaBytes;
         this.heapShareBytes = heapShareBytes;
         this.storeReserve = new SpaceReserve(Space.STORE, hasReserve ? quotaBytes : 0, System::nanoTime);
         this.memoryReserve = new SpaceReserve(Space.MEMORY, hasReserve ? heapShareBytes : 0, System::nanoTime);
-        this.tenants = tenants;
     }
 
     public long quotaBytes() {
         return quotaBytes;
     }
 
-    /** Checks the quota, regardless of alarms. */
-    CompletionStage<Void> check(Tenant tenant, PutRequest request) {
-        return check(tenant, request::getKey, cost(request), () -> heapCost(request));
-    }
-
-    CompletionStage<Void> check(Tenant tenant, TxnRequest request) {
-        return check(tenant, () -> firstPutKey(request), cost(request), () -> sumOfPuts(request, this::heapCost));
-    }
-
-    private CompletionStage<Void> check(Tenant tenant, Supplier<ByteString> key, long cost, LongSupplier heapCost) {
-        try {
-            if (cost > 0 && !isClosed()) {
-                charge(storeReserve, member.store().usedBytes(), tenant, key, () -> cost);
-                charge(memoryReserve, heapShareBytes - freeHeapBytes(), tenant, key, heapCost);
-            }
-        } catch (RequestRejectedException refused) {
-            return CompletableFuture.failedFuture(refused);
+    /** Proposes a command if there is room for it. A command that does not fit raises the alarm. */
+    <T> CompletionStage<T> admit(
+            Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> proposal) {
+        long cost = cost(command);
+        if (cost == 0) {
+            return proposal.get();
         }
-        return check(cost);
+        // The alarm would reject the command when it is applied, so it needs no log entry.
+        if (isClosed()) {
+            throw new RequestRejectedException(EtcdError.NO_SPACE);
+        }
+        Supplier<ByteString> key = () -> firstPutKey(command);
+        charge(storeReserve, member.store().usedBytes(), tenant, key, () -> cost);
+        charge(memoryReserve, heapShareBytes - freeHeapBytes(), tenant, key, () -> heapCost(command));
+        Supplier<CompletionStage<T>> write =
+                () -> withLongKeys(tenant, sumOfPuts(command, this::longKeyBytes), proposal);
+        return fits(cost) ? write.get() : check(cost).thenCompose(enough -> write.get());
+    }
+
+    /** Returns whether a command does not fit, regardless of alarms. */
+    boolean isFullFor(InternalRaftRequestOrBuilder command) {
+        long cost = cost(command);
+        return cost > 0 && !fits(cost);
+    }
+
+    private boolean fits(long cost) {
+        return hasMemory() && (quotaBytes <= 0 || member.store().usedBytes() + cost < quotaBytes);
+    }
+
+    private long cost(InternalRaftRequestOrBuilder command) {
+        return command.hasLeaseGrant() ? LEASE_BYTES : sumOfPuts(command, this::cost);
+    }
+
+    private long heapCost(InternalRaftRequestOrBuilder command) {
+        return command.hasLeaseGrant() ? ENTRY_HEAP_BYTES : sumOfPuts(command, this::heapCost);
+    }
+
+    private static long sumOfPuts(InternalRaftRequestOrBuilder command, ToLongFunction<PutRequest> cost) {
+        return command.hasPut() ? cost.applyAsLong(command.getPut()) : sumOfPuts(command.getTxn(), cost);
     }
 
     private void charge(SpaceReserve from, long used, Tenant tenant, Supplier<ByteString> key, LongSupplier cost) {
@@ -132,14 +144,12 @@ public final class QuotaEnforcer {
         return member.store().view().count(KeyRange.single(Bytes.fromByteString(request.getKey()))) > 0;
     }
 
-    /** Proposes a command of a client, unless it exceeds the quota of its tenant or of a prefix. */
-    <T extends Message> CompletionStage<T> admitAndPropose(
-            Caller caller, Tenant tenant, InternalRaftRequest.Builder command, Class<T> responseType) {
-        return tenants.admit(tenant, command, () -> member.propose(caller, command, responseType));
-    }
-
-    /** Empty if all puts are in nested transactions. */
-    private static ByteString firstPutKey(TxnRequest request) {
+    /** Returns an empty key if the command has no puts outside of nested transactions. */
+    private static ByteString firstPutKey(InternalRaftRequestOrBuilder command) {
+        if (command.hasPut()) {
+            return command.getPut().getKey();
+        }
+        TxnRequest request = command.getTxn();
         return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
                 .filter(RequestOp::hasRequestPut)
                 .map(operation -> operation.getRequestPut().getKey())
@@ -180,24 +190,7 @@ public final class QuotaEnforcer {
         return member.applied().alarms().active().contains(new Alarm(member.memberId(), Kind.NOSPACE));
     }
 
-    CompletionStage<Void> checkLease(Tenant tenant) {
-        return isClosed()
-                ? CompletableFuture.failedFuture(new RequestRejectedException(EtcdError.NO_SPACE))
-                : check(tenant, () -> ByteString.EMPTY, LEASE_BYTES, () -> ENTRY_HEAP_BYTES);
-    }
-
-    /**
-     * Returns whether the alarm will reject a request that has passed the quota check, so that it needs no log entry. A
-     * CORRUPT alarm takes precedence, because its error is reported first.
-     */
-    boolean isClosedFor(PutRequest request) {
-        return isClosed() && cost(request) > 0;
-    }
-
-    boolean isClosedFor(TxnRequest request) {
-        return isClosed() && cost(request) > 0;
-    }
-
+    /** A CORRUPT alarm takes precedence, because its error is reported first. */
     private boolean isClosed() {
         Set<Alarm> standing = member.applied().alarms().active();
         return !standing.isEmpty()
@@ -223,21 +216,17 @@ public final class QuotaEnforcer {
     }
 
     /** Returns the length of the key if it is long and new, and otherwise 0. */
-    long longKeyBytes(PutRequest request) {
+    private long longKeyBytes(PutRequest request) {
         return request.getKey().size() <= LONG_KEY_BYTES || exists(request)
                 ? 0
                 : request.getKey().size();
-    }
-
-    long longKeyBytes(TxnRequest request) {
-        return sumOfPuts(request, this::longKeyBytes);
     }
 
     /**
      * Runs a write that creates long keys, unless that could raise the alarm for all: the second half of the memory is
      * closed to a tenant whose long keys are more than a quarter of what is free.
      */
-    <T> CompletionStage<T> withLongKeys(Tenant tenant, long bytes, Supplier<CompletionStage<T>> write) {
+    private <T> CompletionStage<T> withLongKeys(Tenant tenant, long bytes, Supplier<CompletionStage<T>> write) {
         if (bytes == 0) {
             return write.get();
         }
@@ -257,8 +246,7 @@ public final class QuotaEnforcer {
 
     private CompletionStage<Void> check(long cost) {
         boolean hasMemory = hasMemory();
-        boolean fits = hasMemory && (quotaBytes <= 0 || member.store().usedBytes() + cost < quotaBytes);
-        if (fits || cost == 0) {
+        if (fits(cost)) {
             return ENOUGH;
         }
         if (hasRaisedAlarm()) {
@@ -281,18 +269,13 @@ public final class QuotaEnforcer {
         });
     }
 
-    private CompletionStage<AppliedResult> propose(AlarmAction action) {
+    private CompletionStage<?> propose(AlarmAction action) {
         return propose(action, member.memberId());
     }
 
-    CompletionStage<AppliedResult> propose(AlarmAction action, long raisedBy) {
-        AlarmRequest alarm = AlarmRequest.newBuilder()
-                .setMemberID(raisedBy)
-                .setAction(action)
-                .setAlarm(AlarmType.NOSPACE)
-                .build();
-        return member.proposer()
-                .propose(InternalRaftRequest.newBuilder().setAlarm(alarm))
+    CompletionStage<?> propose(AlarmAction action, long raisedBy) {
+        return member.ownWrites()
+                .alarm(action, AlarmType.NOSPACE, raisedBy)
                 .whenComplete((raised, failure) -> explained.set(false));
     }
 
@@ -317,10 +300,6 @@ public final class QuotaEnforcer {
                 + request.getKey().size()
                 + request.getValue().size()
                 + value;
-    }
-
-    private long cost(TxnRequest request) {
-        return sumOfPuts(request, this::cost);
     }
 
     /** Returns the sum for the more expensive branch. */

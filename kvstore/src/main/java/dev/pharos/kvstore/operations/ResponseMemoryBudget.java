@@ -19,22 +19,25 @@ public final class ResponseMemoryBudget {
     /** Responses up to this size have their own share, so that large ones can't block them. */
     static final long SMALL_BYTES = 64 * 1024;
 
-    private static final int SHARE_OF_SMALL = 6;
-
     private final long maxBytes;
     private final FairBudget large;
     private final FairBudget small;
 
     /** @param large the memory for all but small responses, which tenants also use for other things */
-    public ResponseMemoryBudget(FairBudget large) {
+    public ResponseMemoryBudget(FairBudget large, FairBudget small) {
         this.large = large;
         this.maxBytes = large.maxChargeBytes();
-        this.small = new FairBudget(maxBytes / SHARE_OF_SMALL);
+        this.small = small;
     }
 
     /** Creates a reservation for one response; it holds no memory yet. */
     public MemoryReservation reserve(Tenant tenant) {
-        return new MemoryReservation(tenant);
+        return new MemoryReservation(tenant, null);
+    }
+
+    /** Creates the reservation for the response to a call, which is evicted together with that call. */
+    public MemoryReservation reserve(Account call) {
+        return new MemoryReservation(call.tenant(), call);
     }
 
     /** Returns the memory that all responses hold. */
@@ -48,12 +51,14 @@ public final class ResponseMemoryBudget {
      */
     public final class MemoryReservation {
         private final Tenant tenant;
+        private final @Nullable Account call;
         private @Nullable Account account;
         private long reservedBytes;
         private boolean built;
         private boolean sent;
 
-        private MemoryReservation(Tenant tenant) {
+        private MemoryReservation(Tenant tenant, @Nullable Account call) {
+            this.call = call;
             this.tenant = tenant;
         }
 
@@ -86,6 +91,9 @@ public final class ResponseMemoryBudget {
         private boolean tryCharge(FairBudget budget, long bytes) {
             // Responses count as one more connection, so that they leave room for their tenant's calls.
             account = budget.open(tenant, ResponseMemoryBudget.this);
+            if (call != null) {
+                account.evictableWith(call);
+            }
             if (!account.tryCharge(bytes)) {
                 return false;
             }

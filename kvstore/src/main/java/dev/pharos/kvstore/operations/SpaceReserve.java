@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.text.TerminalText;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -87,9 +88,7 @@ final class SpaceReserve {
 
         @Override
         public String toString() {
-            return folder == null || folder.isEmpty()
-                    ? tenant.toString()
-                    : tenant + " in " + folder.replaceAll("\\p{C}", "?");
+            return folder == null || folder.isEmpty() ? tenant.toString() : tenant + " in " + TerminalText.line(folder);
         }
     }
 

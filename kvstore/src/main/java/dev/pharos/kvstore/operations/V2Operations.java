@@ -2,7 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.alarm.AlarmStore;
-import dev.pharos.kvstore.apply.AppliedResult;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -25,14 +25,21 @@ public final class V2Operations {
     private static final System.Logger LOG = System.getLogger(V2Operations.class.getName());
 
     private final MemberContext member;
+    private final WriteGate gate;
     private final long quotaBytes;
     private final LongPredicate lacksV2;
     private final ScheduledExecutorService timer;
     private volatile boolean isFull;
     private volatile boolean isExpiring;
 
-    private V2Operations(MemberContext member, long quotaBytes, LongPredicate lacksV2, ScheduledExecutorService timer) {
+    private V2Operations(
+            MemberContext member,
+            WriteGate gate,
+            long quotaBytes,
+            LongPredicate lacksV2,
+            ScheduledExecutorService timer) {
         this.member = member;
+        this.gate = gate;
         this.quotaBytes = quotaBytes;
         this.lacksV2 = lacksV2;
         this.timer = timer;
@@ -45,8 +52,12 @@ public final class V2Operations {
      * @param lacksV2 whether the member with an id is known not to apply v2 writes
      */
     public static V2Operations start(
-            MemberContext member, long quotaBytes, LongPredicate lacksV2, ScheduledExecutorService timer) {
-        V2Operations operations = new V2Operations(member, quotaBytes, lacksV2, timer);
+            MemberContext member,
+            WriteGate gate,
+            long quotaBytes,
+            LongPredicate lacksV2,
+            ScheduledExecutorService timer) {
+        V2Operations operations = new V2Operations(member, gate, quotaBytes, lacksV2, timer);
         Future<?> unused = timer.scheduleWithFixedDelay(operations::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return operations;
     }
@@ -63,7 +74,7 @@ public final class V2Operations {
     /**
      * Proposes a PUT, POST or DELETE. Throws or fails with a {@link V2Exception} or a {@link RequestRejectedException}.
      */
-    public CompletableFuture<V2Event> write(Request.Builder request) {
+    public CompletableFuture<V2Event> write(Principal principal, Request.Builder request) {
         memberWithoutV2().ifPresent(other -> {
             throw new V2Exception(
                     V2Exception.Code.RAFT_INTERNAL,
@@ -82,7 +93,7 @@ public final class V2Operations {
             throw new RequestRejectedException(
                     EtcdError.NO_SPACE, "delete v2 keys and run etcdctl defrag, or raise --quota-backend-bytes");
         }
-        return propose(request).thenApply(result -> result.response(V2Event.class));
+        return gate.proposeV2(principal, request, needsSpace).toCompletableFuture();
     }
 
     /** A refresh needs none, and without it the keys of running programs would expire. */
@@ -98,10 +109,6 @@ public final class V2Operations {
             }
         }
         return Optional.empty();
-    }
-
-    private CompletableFuture<AppliedResult> propose(Request.Builder request) {
-        return member.proposer().proposeRaw(id -> request.setID(id).build().toByteArray());
     }
 
     /** Never throws, because that would end the schedule. */
@@ -127,12 +134,11 @@ public final class V2Operations {
         }
         long cutoff = store().nextCutoff(now);
         isExpiring = true;
-        Future<?> unused = propose(Request.newBuilder().setMethod("SYNC").setTime(cutoff))
-                .whenComplete((applied, failure) -> {
-                    isExpiring = false;
-                    if (failure == null && cutoff < now) {
-                        timer.execute(this::expireDueNodes);
-                    }
-                });
+        Future<?> unused = member.ownWrites().expireV2Keys(cutoff).whenComplete((applied, failure) -> {
+            isExpiring = false;
+            if (failure == null && cutoff < now) {
+                timer.execute(this::expireDueNodes);
+            }
+        });
     }
 }

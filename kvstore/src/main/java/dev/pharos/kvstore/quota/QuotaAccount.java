@@ -11,6 +11,7 @@ import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import io.grpc.Status;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,9 +73,9 @@ final class QuotaAccount {
     }
 
     /** Needs no lock. Of several puts of a key, which are in different branches, the largest counts. */
-    Demand demandOf(Collection<PutRequest> puts, boolean grantsLease, ReadView view) {
+    Demand demandOf(Collection<PutRequest> puts, boolean grantsLease, long v2Bytes, ReadView view) {
         Map<Bytes, PutRequest> byKey = new HashMap<>();
-        long written = 0;
+        long written = v2Bytes;
         for (PutRequest put : puts) {
             Bytes key = Bytes.fromByteString(put.getKey());
             if (put.getIgnoreValue()) {
@@ -92,6 +93,12 @@ final class QuotaAccount {
         long newKeys = 0;
         boolean limitsStore =
                 quota.limits().containsKey(Limit.BYTES) || quota.limits().containsKey(Limit.KEYS);
+        if (limitsStore && v2Bytes > 0) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(Quota.EXCEEDED + quota.subject()
+                            + " has a limit for bytes or keys, which cannot be counted for the v2 API; use the v3 API")
+                    .asRuntimeException();
+        }
         for (Map.Entry<Bytes, PutRequest> put : byKey.entrySet()) {
             written += put.getKey().length() + put.getValue().getValue().size();
             if (limitsStore) {

@@ -1,46 +1,84 @@
 package dev.pharos.kvstore.quota;
 
-import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
-import dev.pharos.wire.proto.etcdserverpb.RequestOp;
-import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All that a command may change. Its conditions are decided later, so this has both branches of a transaction. */
-record RequestedChanges(List<PutRequest> puts, List<KeyRange> deletions, boolean grantsLease) {
-    static RequestedChanges of(InternalRaftRequestOrBuilder command) {
-        var changes = new RequestedChanges(new ArrayList<>(), new ArrayList<>(), command.hasLeaseGrant());
-        if (command.hasPut()) {
-            changes.puts.add(command.getPut());
-        } else if (command.hasDeleteRange()) {
-            changes.add(command.getDeleteRange());
-        } else if (command.hasTxn()) {
-            changes.add(command.getTxn());
-        }
+/** All that a write may change. Its conditions are decided later, so this has both branches of a transaction. */
+public final class RequestedChanges implements Rpc.Footprint {
+    private final List<PutRequest> puts = new ArrayList<>(1);
+    private final List<KeyRange> deletions = new ArrayList<>(1);
+    private boolean isLimited;
+    private boolean grantsLease;
+    private long revokedLease;
+    private long v2Bytes;
+
+    private RequestedChanges() {}
+
+    public static RequestedChanges of(InternalRaftRequestOrBuilder command) {
+        RequestedChanges changes = new RequestedChanges();
+        Rpc.visitCommand(command, changes);
+        changes.grantsLease = command.hasLeaseGrant();
+        changes.revokedLease = command.getLeaseRevoke().getID();
+        changes.isLimited = command.hasPut()
+                || command.hasTxn()
+                || command.hasDeleteRange()
+                || command.hasLeaseGrant()
+                || command.hasLeaseRevoke();
         return changes;
     }
 
-    private void add(DeleteRangeRequest deletion) {
-        deletions.add(KeyRange.from(deletion.getKey(), deletion.getRangeEnd()));
+    /** Returns the keys that a request may write. The ranges in which a service creates keys count as deletions. */
+    public static RequestedChanges of(Rpc rpc, Object request) {
+        RequestedChanges changes = new RequestedChanges();
+        rpc.visit(request, changes);
+        return changes;
     }
 
-    private void add(TxnRequest txn) {
-        add(txn.getSuccessList());
-        add(txn.getFailureList());
+    /** Returns the changes of a write that adds this many bytes to the v2 store, whose keys are not those of v3. */
+    public static RequestedChanges ofV2(long bytes) {
+        RequestedChanges changes = new RequestedChanges();
+        changes.isLimited = true;
+        changes.v2Bytes = bytes;
+        return changes;
     }
 
-    private void add(List<RequestOp> branch) {
-        for (RequestOp operation : branch) {
-            if (operation.hasRequestPut()) {
-                puts.add(operation.getRequestPut());
-            } else if (operation.hasRequestDeleteRange()) {
-                add(operation.getRequestDeleteRange());
-            } else if (operation.hasRequestTxn()) {
-                add(operation.getRequestTxn());
-            }
-        }
+    @Override
+    public void put(PutRequest put) {
+        puts.add(put);
+    }
+
+    @Override
+    public void writeKeys(KeyRange keys) {
+        deletions.add(keys);
+    }
+
+    public List<PutRequest> puts() {
+        return puts;
+    }
+
+    public List<KeyRange> deletions() {
+        return deletions;
+    }
+
+    /** Returns whether quotas apply. They do not apply to administration, which only the role root may do. */
+    boolean isLimited() {
+        return isLimited;
+    }
+
+    boolean grantsLease() {
+        return grantsLease;
+    }
+
+    /** Returns the lease that the write revokes; 0 if there is none. */
+    long revokedLease() {
+        return revokedLease;
+    }
+
+    long v2Bytes() {
+        return v2Bytes;
     }
 }

@@ -19,7 +19,6 @@ import dev.pharos.wire.internal.budget.Quota.Limit;
 import dev.pharos.wire.internal.budget.Quota.Subject;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -122,13 +121,12 @@ public final class TenantQuotas implements ChangeBatchListener {
      * @throws RuntimeException with the status for the client, if it is refused
      */
     public <T> CompletionStage<T> admit(
-            Tenant tenant, InternalRaftRequestOrBuilder command, Supplier<CompletionStage<T>> proposal) {
+            Tenant tenant, RequestedChanges changes, Supplier<CompletionStage<T>> proposal) {
         boolean isUser = tenant.kind() == Tenant.Kind.USER;
-        if ((accounts.all().isEmpty() && !isUser) || tenant.equals(Tenant.SERVER)) {
+        if ((accounts.all().isEmpty() && !isUser) || !changes.isLimited()) {
             return proposal.get();
         }
         ReplicatedState now = state.get();
-        RequestedChanges changes = RequestedChanges.of(command);
         if (changesQuotas(changes, now.store().view())) {
             if (isUser && !now.auth().state().permissionsOf(tenant.name()).isRoot()) {
                 throw new RequestRejectedException(
@@ -141,7 +139,7 @@ public final class TenantQuotas implements ChangeBatchListener {
         if (demands.isEmpty()) {
             return proposal.get();
         }
-        if (isCleanup(command, changes, now) && chargeCleanup(demands)) {
+        if (isCleanup(changes, demands.keySet(), now) && chargeCleanup(demands)) {
             return proposal.get();
         }
         reserve(demands, now);
@@ -167,14 +165,24 @@ public final class TenantQuotas implements ChangeBatchListener {
         return false;
     }
 
-    /** A lock that can't be released would stop other tenants, so this is allowed beyond the limits. */
-    private static boolean isCleanup(
-            InternalRaftRequestOrBuilder command, RequestedChanges changes, ReplicatedState now) {
-        return command.hasLeaseRevoke()
-                ? now.leases().exists(command.getLeaseRevoke().getID())
-                : changes.puts().isEmpty()
-                        && changes.deletions().stream()
-                                .anyMatch(range -> now.store().view().count(range) > 0);
+    /**
+     * A lock that can't be released would stop other tenants, so revocations and deletions are allowed beyond the
+     * limits. A tenant that may not write at all can only remove what would otherwise expire with its lease.
+     */
+    private static boolean isCleanup(RequestedChanges changes, Set<QuotaAccount> payers, ReplicatedState now) {
+        if (changes.revokedLease() != 0) {
+            return now.leases().exists(changes.revokedLease());
+        }
+        ReadView view = now.store().view();
+        boolean isStopped = payers.stream().anyMatch(payer -> payer.quota().limit(Limit.WRITES_PER_SECOND) == 0);
+        return changes.puts().isEmpty()
+                && changes.deletions().stream().anyMatch(range -> view.count(range) > 0)
+                && !(isStopped && changes.deletions().stream().anyMatch(range -> mayBePermanent(range, now)));
+    }
+
+    private static boolean mayBePermanent(KeyRange keys, ReplicatedState now) {
+        return !keys.isSingle()
+                || (now.leases().leaseOf(keys.key()) == 0 && now.store().view().count(keys) > 0);
     }
 
     private Map<QuotaAccount, Demand> demands(Tenant tenant, RequestedChanges changes, ReadView view) {
@@ -191,10 +199,10 @@ public final class TenantQuotas implements ChangeBatchListener {
                                     .add(put));
         }
         Map<QuotaAccount, Demand> demands = new HashMap<>();
-        puts.forEach((account, own) -> demands.put(account, account.demandOf(own, false, view)));
+        puts.forEach((account, own) -> demands.put(account, account.demandOf(own, false, 0, view)));
         QuotaAccount ofTenant = current.all().get(Subject.of(tenant));
         if (ofTenant != null) {
-            demands.put(ofTenant, ofTenant.demandOf(changes.puts(), changes.grantsLease(), view));
+            demands.put(ofTenant, ofTenant.demandOf(changes.puts(), changes.grantsLease(), changes.v2Bytes(), view));
         }
         return demands;
     }
@@ -238,16 +246,13 @@ public final class TenantQuotas implements ChangeBatchListener {
         if (command.hasLeaseRevoke()) {
             onRevoked(command.getLeaseRevoke().getID());
         }
-        boolean isWrite = command.hasPut()
-                || command.hasTxn()
-                || command.hasDeleteRange()
-                || command.hasLeaseGrant()
-                || command.hasLeaseRevoke();
         long self = state.get().headerFactory().memberId();
-        if (isWrite && !RequestIdGenerator.isOf(self, command.getHeader().getID())) {
+        if (!RequestIdGenerator.isOf(self, command.getHeader().getID())) {
+            RequestedChanges changes = RequestedChanges.of(command);
             Tenant user = new Tenant(Tenant.Kind.USER, command.getHeader().getUsername());
-            charge(demands(
-                    user, RequestedChanges.of(command), state.get().store().view()));
+            if (changes.isLimited()) {
+                charge(demands(user, changes, state.get().store().view()));
+            }
         }
     }
 
@@ -275,6 +280,11 @@ public final class TenantQuotas implements ChangeBatchListener {
             }
         }
         nextCountNanos = startNanos + REST_FACTOR * (nanoClock.getAsLong() - startNanos);
+    }
+
+    /** Returns whether a tenant has a quota of its own. */
+    public boolean limits(Tenant tenant) {
+        return accounts.all().containsKey(Subject.of(tenant));
     }
 
     /** Returns the quotas that limit the watches of a tenant, or those that start at a key. */

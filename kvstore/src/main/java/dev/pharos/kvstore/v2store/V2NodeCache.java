@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class V2NodeCache {
 
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
     private static final int MAX_NODE_BYTES = 4096;
     private static final int ENTRY_BYTES = 256;
     private static final int STRIPES = 4096;
@@ -59,11 +58,19 @@ final class V2NodeCache {
     private final AtomicLongArray changedAt = new AtomicLongArray(STRIPES);
 
     private volatile long directoryRemovedAt;
-    private final Cache<String, Entry> entries = Caffeine.newBuilder()
-            .maximumWeight(MAX_BYTES)
-            .weigher((String path, Entry entry) -> ENTRY_BYTES + path.length() + entry.value.length)
-            .executor(Runnable::run)
-            .build();
+    private final Cache<String, Entry> entries;
+
+    V2NodeCache(long maxBytes) {
+        this.entries = Caffeine.newBuilder()
+                .maximumWeight(maxBytes)
+                .weigher((String path, Entry entry) -> ENTRY_BYTES + path.length() + entry.value.length)
+                .executor(Runnable::run)
+                .build();
+    }
+
+    long usedBytes() {
+        return entries.policy().eviction().orElseThrow().weightedSize().orElseThrow();
+    }
 
     /** Call this before the change is published. */
     void onChange(V2Event event) {

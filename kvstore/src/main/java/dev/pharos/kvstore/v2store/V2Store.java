@@ -46,7 +46,7 @@ public final class V2Store {
 
     private final Backend backend;
     private final V2History history;
-    private final V2NodeCache cache = new V2NodeCache();
+    private final V2NodeCache cache;
     private final V2Statistics statistics = new V2Statistics();
     private volatile long publishedIndex;
     private volatile long publishedFirstExpiration;
@@ -68,6 +68,7 @@ public final class V2Store {
     /** @param batch the store whose write batch takes the rows */
     public V2Store(Backend backend, MvccStore batch, ClusterState cluster) {
         this.backend = backend;
+        this.cache = new V2NodeCache(batch.memoryLimits().v2CacheBytes());
         this.tree = new StagedTree(backend, batch, cache);
         Counter stored = Counter.read(backend);
         this.counter = following(stored, cluster, 0);
@@ -335,5 +336,10 @@ public final class V2Store {
     /** Returns about how much disk space the nodes take, including removed ones until their files are rewritten. */
     public long diskBytes() {
         return backend.approximateBytes(ColumnFamily.V2, V2Rows.FIRST_NODE, V2Rows.END);
+    }
+
+    /** Returns the heap that cached keys take. */
+    public long cacheBytes() {
+        return cache.usedBytes();
     }
 }

@@ -62,15 +62,6 @@ public final class TxnValidator {
         return count;
     }
 
-    /** Returns whether a transaction only reads, so that it needs no log entry. */
-    public static boolean isReadOnly(TxnRequest request) {
-        return onlyRanges(request.getSuccessList()) && onlyRanges(request.getFailureList());
-    }
-
-    private static boolean onlyRanges(List<RequestOp> operations) {
-        return operations.stream().allMatch(RequestOp::hasRequestRange);
-    }
-
     /** Returns whether all reads of a read-only transaction are serializable, so that local state is sufficient. */
     public static boolean isSerializable(TxnRequest request) {
         return allSerializable(request.getSuccessList()) && allSerializable(request.getFailureList());

@@ -35,7 +35,6 @@ import java.util.function.Function;
 public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     private static final int MAX_QUEUED_EVENTS = 100_000;
     private static final long MIN_QUEUED_BYTES = 1 << 20;
-    private static final int HEAP_SHARE_PER_READ = 4;
 
     /**
      * The hub is much faster than the connections' threads. If it ran ahead, renewals would wait behind its responses,
@@ -64,8 +63,9 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
         this.returnedAt = context.nanoClock().getAsLong() + (history.revision() > 1 ? RETURN_NANOS : 0);
         this.batchQueue = new ChangeBatchQueue(MAX_QUEUED_EVENTS, Math.max(options.recentBytes(), MIN_QUEUED_BYTES));
         this.historyReader = Executors.newSingleThreadExecutor(job -> new Thread(job, "watch-history"));
-        long maxAtOnce = Runtime.getRuntime().maxMemory() / HEAP_SHARE_PER_READ;
-        AsyncHistoryReader reader = new AsyncHistoryReader(history, this::runHistoryRead, this::postToHub, maxAtOnce);
+
+        AsyncHistoryReader reader =
+                new AsyncHistoryReader(history, this::runHistoryRead, this::postToHub, options.revisionBytes());
         this.engine = new WatchEngine(reader, options, context.random(), context.metrics());
         this.thread = new Thread(this::runLoop, "watch-hub");
     }

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class ResponseMemoryBudgetTest {
     private static final long MIB = 1 << 20;
 
-    private final ResponseMemoryBudget budget = new ResponseMemoryBudget(new FairBudget(18 * MIB));
+    private final ResponseMemoryBudget budget = new ResponseMemoryBudget(
+            new FairBudget(18 * MIB), new FairBudget(new FairBudget(18 * MIB).maxChargeBytes() / 6));
 
     @Test
     void a_response_holds_its_memory_until_it_is_built_and_sent() {

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import java.util.ArrayList;
@@ -147,12 +148,12 @@ class TxnValidatorTest {
 
     @Test
     void a_transaction_with_only_ranges_is_read_only() {
-        assertThat(TxnValidator.isReadOnly(txn())).isTrue();
-        assertThat(TxnValidator.isReadOnly(either(List.of(op(range("a"))), List.of(op(range("b"))))))
+        assertThat(!Rpc.TXN.writes(txn())).isTrue();
+        assertThat(!Rpc.TXN.writes(either(List.of(op(range("a"))), List.of(op(range("b"))))))
                 .isTrue();
-        assertThat(TxnValidator.isReadOnly(either(List.of(op(range("a"))), List.of(op(delete("b"))))))
+        assertThat(!Rpc.TXN.writes(either(List.of(op(range("a"))), List.of(op(delete("b"))))))
                 .isFalse();
-        assertThat(TxnValidator.isReadOnly(txn(op(txn(op(range("a"))))))).isFalse();
+        assertThat(!Rpc.TXN.writes(txn(op(txn(op(range("a"))))))).isFalse();
     }
 
     @Test

@@ -269,7 +269,8 @@ public final class RaftCore {
                 log.committed(),
                 log.applied(),
                 log.last(),
-                state.membership());
+                state.membership(),
+                log.heldBytes());
     }
 
     /** Returns the leader's view of the other members; empty if this member doesn't lead. */

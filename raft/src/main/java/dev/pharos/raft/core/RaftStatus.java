@@ -6,7 +6,11 @@ import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.replication.ProgressMode;
 import java.util.List;
 
-/** The state of a member at one moment, for people, metrics and tests. */
+/**
+ * The state of a member at one moment, for people, metrics and tests.
+ *
+ * @param logBytes the size of the log entries that are in memory
+ */
 public record RaftStatus(
         RoleName role,
         long term,
@@ -15,7 +19,8 @@ public record RaftStatus(
         long committed,
         long applied,
         EntryId last,
-        Membership membership) {
+        Membership membership,
+        long logBytes) {
 
     /** What a leader knows about another member. */
     public record Peer(long member, ProgressMode mode, long match, long next) {}

@@ -21,8 +21,15 @@ final class EntryWindow {
     /** The index before the first entry in the buffer. */
     private long base;
 
+    private long bytes;
+
     EntryWindow(long base) {
         this.base = base;
+    }
+
+    /** Returns the size of all entries. */
+    long bytes() {
+        return bytes;
     }
 
     long base() {
@@ -48,12 +55,14 @@ final class EntryWindow {
             grow();
         }
         ring[slot(size)] = entry;
+        bytes += entry.sizeBytes();
         size++;
     }
 
     void cutFrom(long index) {
         Invariant.check(index > base, "the cut lies behind the base", index, base);
         while (last() >= index) {
+            bytes -= get(last()).sizeBytes();
             size--;
             ring[slot(size)] = null;
         }
@@ -62,6 +71,7 @@ final class EntryWindow {
     void dropThrough(long index) {
         Invariant.check(index <= last(), "only entries held are dropped", index, last());
         while (base < index) {
+            bytes -= get(base + 1).sizeBytes();
             ring[head] = null;
             head = (head + 1) & (ring.length - 1);
             size--;
@@ -74,6 +84,7 @@ final class EntryWindow {
         head = 0;
         size = 0;
         base = newBase;
+        bytes = 0;
     }
 
     /**
@@ -85,11 +96,11 @@ final class EntryWindow {
             return List.of();
         }
         List<Entry> slice = new ArrayList<>((int) Math.min(last - first + 1, 256));
-        long bytes = 0;
+        long sliceBytes = 0;
         for (long index = first; index <= last; index++) {
             Entry entry = get(index);
-            bytes += entry.sizeBytes();
-            if (bytes > maxBytes && !slice.isEmpty()) {
+            sliceBytes += entry.sizeBytes();
+            if (sliceBytes > maxBytes && !slice.isEmpty()) {
                 break;
             }
             slice.add(entry);

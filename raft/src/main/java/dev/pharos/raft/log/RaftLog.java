@@ -241,6 +241,11 @@ public final class RaftLog {
         return cursor.bytesWaiting();
     }
 
+    /** Returns the size of the entries that are in memory. */
+    public long heldBytes() {
+        return window.bytes();
+    }
+
     public boolean hasUnappliedMembershipChange() {
         for (long index = Math.max(cursor.applied(), window.base()) + 1; index <= committed; index++) {
             if (window.get(index).changesMembership()) {

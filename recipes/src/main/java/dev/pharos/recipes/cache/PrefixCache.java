@@ -2,28 +2,37 @@ package dev.pharos.recipes.cache;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchBatch.Origin;
+import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.recipes.cache.CacheFile.SavedSnapshot;
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.internal.ExponentialBackoff;
+import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A local copy of all keys with a prefix, kept up to date by a watch. Reads need no request, and work while the cluster
@@ -54,7 +63,13 @@ public final class PrefixCache implements AutoCloseable {
     private static final long CONFIRMATION_NANOS =
             CallHeaders.CONFIRMATION_INTERVAL.plusSeconds(2).toNanos();
 
+    /** A reload reads the whole prefix, and whoever fills the cache can cause one, so reloads become rare. */
+    private static final Duration FIRST_RELOAD_DELAY = Duration.ofSeconds(2);
+
+    private static final Duration MAX_RELOAD_DELAY = Duration.ofMinutes(10);
+
     private final String prefix;
+    private final @Nullable Admission admission;
     private final Optional<CacheFileWriter> fileWriter;
     private final Executor callbacks;
     private final Client client;
@@ -84,13 +99,44 @@ public final class PrefixCache implements AutoCloseable {
     private volatile Optional<CallFailedException> refusal = Optional.empty();
     private volatile boolean closed;
 
-    private PrefixCache(Client client, String prefix, Optional<CacheFileWriter> fileWriter) {
+    /** Guarded by this, like the next two fields. */
+    private final ExponentialBackoff reloadDelays = new ExponentialBackoff(FIRST_RELOAD_DELAY, MAX_RELOAD_DELAY);
+
+    private boolean isReloadScheduled;
+
+    /** The listener of the current watch. */
+    private @Nullable Feed feed;
+
+    /**
+     * Decides which keys a bounded cache has room for. The cache calls it under its own monitor.
+     *
+     * @hidden
+     */
+    @Internal
+    public interface Admission {
+        /** Forgets all keys, because the cache reads them again or is closed. */
+        void clear();
+
+        /** Returns whether there is room for a pair, and counts it if so. */
+        boolean tryAdd(KeyValue pair);
+
+        /** Releases a pair that was added. */
+        void remove(KeyValue pair);
+
+        /** Returns whether any pair was left out since the last call of {@link #clear}. */
+        boolean isTruncated();
+    }
+
+    private PrefixCache(
+            Client client, String prefix, Optional<CacheFileWriter> fileWriter, @Nullable Admission admission) {
+        this.admission = admission;
         Optional<SavedSnapshot> toSave = fileWriter.flatMap(CacheFileWriter::load);
         this.client = client;
         this.prefix = prefix;
         this.fileWriter = fileWriter;
         this.callbacks = client.dispatcher().serialExecutor();
-        this.fileSnapshot = toSave.map(SavedSnapshot::snapshot).orElse(PrefixSnapshot.EMPTY);
+        this.fileSnapshot =
+                toSave.map(SavedSnapshot::snapshot).map(this::admitted).orElse(PrefixSnapshot.EMPTY);
         this.snapshot = fileSnapshot;
         this.currentAt = openedAt - toSave.map(SavedSnapshot::ageNanos).orElse(0L);
         this.watcher = watch();
@@ -98,18 +144,108 @@ public final class PrefixCache implements AutoCloseable {
         ready.whenComplete((first, cancelled) -> waiters.forEach(this::complete));
     }
 
-    private Watcher watch() {
-        return client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), new WatchListener() {
-            @Override
-            public void onEvents(WatchBatch batch) {
-                apply(batch);
-            }
+    private PrefixSnapshot admitted(PrefixSnapshot saved) {
+        return admission == null
+                ? saved
+                : PrefixSnapshot.of(
+                        saved.revision(),
+                        saved.keyValues().stream().filter(admission::tryAdd).toList());
+    }
 
-            @Override
-            public void onEnd(CallFailedException reason) {
-                onRefused(reason);
+    private synchronized Watcher watch() {
+        Feed next = admission == null ? new Feed() : new BoundedFeed(admission);
+        feed = next;
+        return client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), next);
+    }
+
+    /** Passes the events of one watch to the cache. */
+    private class Feed implements WatchListener {
+        @Override
+        public void onEvents(WatchBatch batch) {
+            apply(batch);
+        }
+
+        @Override
+        public void onEnd(CallFailedException reason) {
+            onRefused(reason);
+        }
+    }
+
+    /** Leaves out the pairs that there is no room for. After it has been replaced, its late calls have no effect. */
+    private final class BoundedFeed extends Feed implements SelectiveListener {
+        private final Admission room;
+
+        BoundedFeed(Admission room) {
+            this.room = room;
+        }
+
+        @Override
+        public void onLoadStarted() {
+            synchronized (PrefixCache.this) {
+                if (feed == this) {
+                    room.clear();
+                }
             }
-        });
+        }
+
+        @Override
+        public boolean keeps(KeyValue pair) {
+            synchronized (PrefixCache.this) {
+                return feed == this && room.tryAdd(pair);
+            }
+        }
+
+        @Override
+        public void onEvents(WatchBatch batch) {
+            synchronized (PrefixCache.this) {
+                if (feed != this) {
+                    return;
+                }
+                apply(batch.origin() == Origin.SNAPSHOT ? batch : select(batch));
+                if (!room.isTruncated()) {
+                    reloadDelays.reset();
+                } else if (batch.origin() != Origin.SNAPSHOT) {
+                    scheduleReload();
+                }
+            }
+        }
+
+        /** A pair whose new value has no room is deleted, because its old value would be wrong. */
+        private WatchBatch select(WatchBatch batch) {
+            Map<Bytes, Optional<KeyValue>> changed = new HashMap<>();
+            List<WatchEvent> selected = new ArrayList<>();
+            for (WatchEvent event : batch.events()) {
+                Optional<KeyValue> before = changed.getOrDefault(event.key(), snapshot.get(event.key()));
+                before.ifPresent(room::remove);
+                boolean isKept = event.isPut() && room.tryAdd(event.keyValue());
+                changed.put(event.key(), isKept ? Optional.of(event.keyValue()) : Optional.empty());
+                if (isKept) {
+                    selected.add(event);
+                } else if (before.isPresent()) {
+                    selected.add(new WatchEvent(WatchEvent.Type.DELETE, event.keyValue(), Optional.empty()));
+                }
+            }
+            return new WatchBatch(batch.origin(), batch.revision(), selected);
+        }
+    }
+
+    /** Any change may have made room for the pairs that were left out, or deleted them. */
+    private synchronized void scheduleReload() {
+        if (!isReloadScheduled) {
+            isReloadScheduled = true;
+            long millis = reloadDelays.nextMillisWithJitter(ThreadLocalRandom.current());
+            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, callbacks)
+                    .execute(this::reload);
+        }
+    }
+
+    private synchronized void reload() {
+        isReloadScheduled = false;
+        if (!closed) {
+            Watcher previous = watcher;
+            watcher = watch();
+            previous.close();
+        }
     }
 
     /** A password or a permission can be corrected while the program runs, so a refusal isn't final. */
@@ -123,14 +259,7 @@ public final class PrefixCache implements AutoCloseable {
             LOG.log(System.Logger.Level.WARNING, "can''t follow the keys of {0}, still trying: {1}", prefix, message);
         }
         CompletableFuture.delayedExecutor(MIN_CHECK_SECONDS, TimeUnit.SECONDS, callbacks)
-                .execute(() -> {
-                    if (!closed) {
-                        watcher = watch();
-                        if (closed) {
-                            watcher.close();
-                        }
-                    }
-                });
+                .execute(this::reload);
     }
 
     /** Returns why the servers refuse to send the keys, such as a missing permission; empty if they don't. */
@@ -140,7 +269,7 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Opens a cache without waiting for its contents; see {@link #ready}. */
     public static PrefixCache open(Client client, String prefix) {
-        return new PrefixCache(client, prefix, Optional.empty());
+        return new PrefixCache(client, prefix, Optional.empty(), null);
     }
 
     /**
@@ -148,9 +277,22 @@ public final class PrefixCache implements AutoCloseable {
      * start while the cluster is unreachable. The directory must exist, and each cache needs its own file.
      */
     public static PrefixCache open(Client client, String prefix, Path file) {
-        CacheFileWriter fileWriter =
-                new CacheFileWriter(new CacheFile(file), client.dispatcher().serialExecutor());
-        return new PrefixCache(client, prefix, Optional.of(fileWriter));
+        return new PrefixCache(client, prefix, Optional.of(writerOf(client, file)), null);
+    }
+
+    /**
+     * Opens a cache that has only the keys that there is room for. While some are left out, it reads the prefix again
+     * from time to time.
+     *
+     * @hidden
+     */
+    @Internal
+    public static PrefixCache openBounded(Client client, String prefix, Optional<Path> file, Admission admission) {
+        return new PrefixCache(client, prefix, file.map(path -> writerOf(client, path)), admission);
+    }
+
+    private static CacheFileWriter writerOf(Client client, Path file) {
+        return new CacheFileWriter(new CacheFile(file), client.dispatcher().serialExecutor());
     }
 
     /** The newest snapshot. Until the cache is ready, it is empty or comes from the file. */
@@ -213,8 +355,17 @@ public final class PrefixCache implements AutoCloseable {
             return CompletableFuture.failedFuture(refused.get());
         }
         long requestedAt = System.nanoTime();
-        CompletableFuture<Long> synced = watcher.syncAsync();
-        return Futures.propagateCancellation(synced, synced.thenApply(revision -> setCurrentAt(requestedAt)));
+        Watcher asked = watcher;
+        CompletableFuture<Long> synced = asked.syncAsync();
+        return Futures.propagateCancellation(
+                synced,
+                synced.thenApply(revision -> setCurrentAt(requestedAt))
+                        .exceptionallyCompose(
+                                failure -> isReplaced(asked) ? syncAsync() : CompletableFuture.failedFuture(failure)));
+    }
+
+    private synchronized boolean isReplaced(Watcher other) {
+        return !closed && watcher != other;
     }
 
     /**
@@ -300,7 +451,13 @@ public final class PrefixCache implements AutoCloseable {
     /** Stops updating the cache. The newest snapshot can still be read. */
     @Override
     public void close() {
-        closed = true;
+        synchronized (this) {
+            closed = true;
+            feed = null;
+            if (admission != null) {
+                admission.clear();
+            }
+        }
         watcher.close();
         fileWriter.ifPresent(writer -> writer.close(toSave()));
         ready.cancel(false);

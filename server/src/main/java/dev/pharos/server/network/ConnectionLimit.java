@@ -3,6 +3,8 @@ package dev.pharos.server.network;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import dev.pharos.server.network.limits.ConnectionActivity;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -40,6 +42,8 @@ public final class ConnectionLimit {
     private final Runnable onRefused;
     private final AtomicInteger open = new AtomicInteger();
 
+    private volatile Consumer<Channel> charge = connection -> {};
+
     /** @param onRefused called for each refused or evicted connection, on an event loop; must not block */
     public ConnectionLimit(int max, int maxPerAddress, WhenFull whenFull, Runnable onRefused) {
         this.maxPerAddress = maxPerAddress;
@@ -50,6 +54,29 @@ public final class ConnectionLimit {
 
     static ConnectionLimit none() {
         return new ConnectionLimit(Integer.MAX_VALUE, Integer.MAX_VALUE, WhenFull.REFUSE, () -> {});
+    }
+
+    /**
+     * Charges each connection to its address from now on. When the member is short of memory, the newest connections of
+     * the address with the most are closed. They have a share of their own, so that they leave room for their calls.
+     */
+    public ConnectionLimit chargedTo(FairBudget memory, long bytesPerConnection) {
+        charge = connection -> {
+            Tenant address = Tenant.of(connection.remoteAddress());
+            FairBudget.Account account = memory.open(new Tenant(address.kind(), address.name() + " (connections)"));
+            account.evictableBy(() -> {
+                        onRefused.run();
+                        abort(connection);
+                    })
+                    .charge(bytesPerConnection);
+            connection.closeFuture().addListener(closed -> account.close());
+        };
+        return this;
+    }
+
+    /** Bypasses the handlers, which would wait for the rest of a request. */
+    private static void abort(Channel connection) {
+        connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
     }
 
     public int openConnections() {
@@ -98,6 +125,7 @@ public final class ConnectionLimit {
             connection.closeFuture().addListener(closed -> release(address));
             onAccepted.accept(connection);
             ctx.fireChannelRead(connection);
+            charge.accept(connection);
             if (whenFull == WhenFull.EVICT_SILENT) {
                 evictable.add(connection);
                 connection.closeFuture().addListener(closed -> evictable.remove(connection));
@@ -127,8 +155,7 @@ public final class ConnectionLimit {
             onRefused.run();
             listener.config().setAutoRead(false);
             oldest.closeFuture().addListener(closed -> listener.config().setAutoRead(true));
-            // Bypasses the handlers, which would wait for the rest of a request.
-            oldest.eventLoop().execute(() -> oldest.unsafe().close(oldest.voidPromise()));
+            abort(oldest);
             return true;
         }
     }

@@ -1,7 +1,7 @@
 package dev.pharos.server.network;
 
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
 import dev.pharos.wire.proto.pharospb.CallBatch;
@@ -31,20 +31,21 @@ public final class MultiplexService {
 
     private static final AttributeKey<Semaphore> PLACES = AttributeKey.valueOf(MultiplexService.class, "places");
 
-    private final FairBudget memory = new FairBudget(Runtime.getRuntime().maxMemory() / 16);
+    private final FairBudget memory;
     private final GrpcServerConfig services;
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final Set<MultiplexStream> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
     /** @param services those whose calls the stream carries */
-    public MultiplexService(GrpcServerConfig services) {
+    public MultiplexService(GrpcServerConfig services, FairBudget memory) {
+        this.memory = memory;
         this.services = services;
         // A request is shorter than its batch, whose length the listener has checked.
         services.services().stream()
                 .flatMap(service -> GrpcRequestValidator.of(service, services, Integer.MAX_VALUE).getMethods().stream())
+                .filter(method -> Rpc.of(method.getMethodDescriptor()).has(Rpc.Trait.MULTIPLEXED))
                 .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
-        methods.keySet().retainAll(Multiplexing.CARRIED);
     }
 
     /** Returns the services together with this one. */

@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.FairReadHandler;
@@ -359,7 +360,7 @@ final class MultiplexStream extends ServerCall.Listener<CallBatch> {
             InputStream response = method.streamResponse(message);
             int bytes = ResponseFlowControl.length(response);
             boolean isShort = bytes <= Multiplexing.BATCH_BYTES;
-            boolean isRange = method.getFullMethodName().equals(Multiplexing.RANGE);
+            boolean isRange = Rpc.RANGE.is(method);
             unsent = response;
             if (!isCancelled && !isShort && !isRange) {
                 return;

@@ -3,7 +3,6 @@ package dev.pharos.server.network;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.internal.budget.Tenant;
-import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
@@ -13,6 +12,7 @@ import java.util.concurrent.Executor;
  */
 public final class ResponseLimits {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final long STANDALONE_BYTES = 64 << 20;
 
     private final FairExecutor worker;
     private final FairBudget responseMemory;
@@ -23,26 +23,24 @@ public final class ResponseLimits {
      * Creates the limits.
      *
      * @param worker reads the chunks of long responses, which may have to come from disk
-     * @param memoryBytes native memory for all responses that are being sent
-     * @param timeout after this time without progress, the call of a client that doesn't read a long response is
-     *     cancelled
+     * @param responseMemory native memory for all responses that are being sent
+     * @param refusalMemory heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
      */
-    public ResponseLimits(FairExecutor worker, long memoryBytes, Duration timeout) {
-        this(worker, memoryBytes, timeout, Runtime.getRuntime().maxMemory() / 16);
+    public ResponseLimits(FairExecutor worker, FairBudget responseMemory, FairBudget refusalMemory) {
+        this(worker, responseMemory, refusalMemory, TIMEOUT);
     }
 
-    /**
-     * @param refusalBytes heap memory for refused calls, each of which counts as {@link GrpcRequestFilter#CALL_BYTES}
-     */
-    ResponseLimits(FairExecutor worker, long memoryBytes, Duration timeout, long refusalBytes) {
+    /** @param timeout after this time without progress, a call whose client doesn't read a long response is cancelled */
+    ResponseLimits(FairExecutor worker, FairBudget responseMemory, FairBudget refusalMemory, Duration timeout) {
         this.worker = worker;
-        this.refusalMemory = new FairBudget(refusalBytes);
-        this.responseMemory = new FairBudget(memoryBytes);
+        this.refusalMemory = refusalMemory;
+        this.responseMemory = responseMemory;
         this.timeoutNanos = timeout.toNanos();
     }
 
+    /** Returns limits for a listener that is not a part of a member's memory plan. */
     public static ResponseLimits defaults(FairExecutor worker) {
-        return new ResponseLimits(worker, PlatformDependent.maxDirectMemory() / 2, TIMEOUT);
+        return new ResponseLimits(worker, new FairBudget(STANDALONE_BYTES), new FairBudget(STANDALONE_BYTES));
     }
 
     Executor workerOf(Tenant tenant) {

@@ -67,7 +67,7 @@ public final class ClientEndpoints {
         this.options = componentOptions.options();
         this.eventLoops = eventLoops;
         this.log = log;
-        this.budget = componentOptions.clientBudget(new RejectedConnectionLog(log, "clients"));
+        this.budget = componentOptions.memory().incompleteRequests(new RejectedConnectionLog(log, "clients"));
     }
 
     /**

@@ -13,13 +13,13 @@ import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaderForwarder;
 import dev.pharos.kvstore.operations.LeaderTransfer;
 import dev.pharos.kvstore.operations.LeaseOperations;
-import dev.pharos.kvstore.operations.LeaseProposer;
 import dev.pharos.kvstore.operations.MaintenanceOperations;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.QuotaEnforcer;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget.MemoryReservation;
 import dev.pharos.kvstore.operations.TurnWaits;
+import dev.pharos.kvstore.operations.WriteGate;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.server.api.followers.FollowerService;
@@ -33,6 +33,7 @@ import dev.pharos.server.api.grpc.RangeCallHandler;
 import dev.pharos.server.api.grpc.SnapshotStreamer;
 import dev.pharos.server.api.grpc.WatchConfirmations;
 import dev.pharos.server.api.grpc.WatchService;
+import dev.pharos.server.api.grpc.WriteRecorder;
 import dev.pharos.server.api.locks.ElectionService;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.server.api.locks.LockService;
@@ -46,6 +47,7 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.network.http.RequestHandler;
+import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.ChargedCall;
@@ -55,6 +57,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -73,12 +76,18 @@ public final class GrpcServiceSet implements AutoCloseable {
     private final FollowerService followers;
 
     private final QuotaEnforcer quota;
+    private final WriteGate gate;
     private final WatchHub hub;
     private final TurnWaits turns;
     private final ActiveStore store;
     private final List<ServerServiceDefinition> definitions;
 
-    public GrpcServiceSet(MemberContext member, ActiveStore store, WaitingCalls waiting, ServiceContext context) {
+    public GrpcServiceSet(
+            MemberContext member,
+            ActiveStore store,
+            WaitingCalls waiting,
+            ServiceContext context,
+            Optional<AuditLog> auditLog) {
         ComponentOptions componentOptions = context.componentOptions();
         WorkerPools pools = context.pools();
         ServerOptions options = componentOptions.options();
@@ -87,29 +96,31 @@ public final class GrpcServiceSet implements AutoCloseable {
                 member,
                 options.storage().quotaBytes().orElse(0),
                 componentOptions.memory().keyBytes(),
-                options.storage().compaction().autoMaintenance(),
-                context.quotas());
-        this.kv = createKv(member, quota, context);
+                options.storage().compaction().autoMaintenance());
+        this.gate =
+                new WriteGate(member, context.quotas(), quota, new WriteRecorder(member, auditLog, context.traffic()));
+        this.kv = createKv(member, gate, context);
         RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
-        LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), new LeaseProposer(member));
+        LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), member.ownWrites());
         this.snapshots = new SnapshotStreamer(() -> Backup.of(store.backend()), member.listener()::snapshotSent);
         MaintenanceOperations maintenance = new MaintenanceOperations(
                 member,
+                gate,
                 quota,
                 new BackendMaintenance(store),
                 new LeaderTransfer(member, componentOptions.requestTimeout()),
                 pools.readers().of(Tenant.SERVER));
         LeaderForwarder leaderForwarder =
                 new LeaderForwarder(member, new HttpLeaderClient(context.peers()), componentOptions.requestTimeout());
-        LeaseOperations leases = new LeaseOperations(member, renewals, quota, leaderForwarder);
+        LeaseOperations leases = new LeaseOperations(member, renewals, gate, leaderForwarder);
         this.leaseOperations = leases;
         this.leases = new LeaseService(leases);
         this.hub = waiting.hub();
         this.turns = waiting.turns();
         this.store = store;
         this.cluster = new ClusterOperations(
-                member, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
-        DowngradeOperations downgrades = new DowngradeOperations(member);
+                member, gate, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
+        DowngradeOperations downgrades = new DowngradeOperations(member, gate);
         long clusterId = member.applied().headerFactory().clusterId();
         this.peerApi = new PeerApiRouter(
                 new PromotionRequestHandler(clusterId, cluster),
@@ -119,14 +130,24 @@ public final class GrpcServiceSet implements AutoCloseable {
                 hub);
         this.followers = startFollowers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
-                kv, leases, hub, turns, ClientCredentials.current(), ChargedCall.currentAccount(), pools.readers());
+                kv,
+                leases,
+                hub,
+                turns,
+                ClientCredentials.currentPrincipal(),
+                ChargedCall.currentAccount(),
+                pools.readers());
         this.definitions = List.of(
                 new KvService(kv, ranges).definition(),
                 startWatches(member, hub, context).definition(),
                 this.leases.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
-                new AuthService(new AuthOperations(member), context.authenticator()).bindService(),
+                new AuthService(
+                                new AuthOperations(
+                                        member, gate, componentOptions.memory().userBytes()),
+                                context.authenticator())
+                        .bindService(),
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
                 new TurnService(localClient).bindService(),
@@ -136,10 +157,13 @@ public final class GrpcServiceSet implements AutoCloseable {
                 ProtoReflectionServiceV1.newInstance().bindService());
     }
 
-    private static KvOperations createKv(MemberContext member, QuotaEnforcer quota, ServiceContext context) {
-        KvOperations.KvLimits limits =
-                new KvOperations.KvLimits(maxTxnOperations(context), new ResponseMemoryBudget(context.callMemory()));
-        return new KvOperations(member, quota, limits, context.pools().readers());
+    private static KvOperations createKv(MemberContext member, WriteGate gate, ServiceContext context) {
+        KvOperations.KvLimits limits = new KvOperations.KvLimits(
+                maxTxnOperations(context),
+                new ResponseMemoryBudget(
+                        context.callMemory(),
+                        context.componentOptions().memory().smallResponses()));
+        return new KvOperations(member, gate, limits, context.pools().readers());
     }
 
     private static int maxTxnOperations(ServiceContext context) {
@@ -148,8 +172,8 @@ public final class GrpcServiceSet implements AutoCloseable {
 
     private static FollowerService startFollowers(
             KvOperations kv, LeaseOperations leases, WatchHub hub, ServiceContext context) {
-        FollowerService service =
-                new FollowerService(kv, leases, hub, context.peers(), context.callMemory(), maxTxnOperations(context));
+        FollowerService service = new FollowerService(
+                kv, leases, hub, context.peers(), context.callMemory(), context.quotas(), maxTxnOperations(context));
         Future<?> unused = context.pools().timer().scheduleWithFixedDelay(service::tick, 1, 1, TimeUnit.SECONDS);
         return service;
     }
@@ -200,8 +224,8 @@ public final class GrpcServiceSet implements AutoCloseable {
         return store.backend();
     }
 
-    public KvOperations kv() {
-        return kv;
+    public WriteGate gate() {
+        return gate;
     }
 
     public LeaseOperations leases() {

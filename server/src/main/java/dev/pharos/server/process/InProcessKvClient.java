@@ -5,12 +5,12 @@ import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.TurnWaits;
-import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.kvstore.watch.WatchStreamHandle;
 import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
@@ -21,6 +21,7 @@ import dev.pharos.kvstore.watch.protocol.WatchStreamOptions;
 import dev.pharos.kvstore.watch.protocol.WatchStreamOptions.LeaderRequirement;
 import dev.pharos.server.api.locks.LocalKvClient;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -50,7 +51,7 @@ final class InProcessKvClient implements LocalKvClient {
     private final LeaseOperations leases;
     private final WatchHub hub;
     private final TurnWaits turns;
-    private final Caller caller;
+    private final Principal principal;
     private final Account memory;
     private final Executor worker;
 
@@ -60,13 +61,13 @@ final class InProcessKvClient implements LocalKvClient {
             LeaseOperations leases,
             WatchHub hub,
             TurnWaits turns,
-            Caller credentials,
+            Principal caller,
             Account memory,
             FairExecutor workers) {
         this.worker = workers.of(memory.tenant());
         this.memory = memory;
-        this.caller = fixUser(credentials, kv.member().auth());
-        this.kv = kv.onBehalfOf(caller, memory.tenant());
+        this.principal = new Principal(fixUser(caller.caller(), kv.member().auth()), caller.tenant(), caller.origin());
+        this.kv = kv;
         this.leases = leases;
         this.hub = hub;
         this.turns = turns;
@@ -83,14 +84,14 @@ final class InProcessKvClient implements LocalKvClient {
     }
 
     private Authorizer authorizer() {
-        return kv.member().authorizer(caller);
+        return kv.member().authorizer(principal.caller());
     }
 
     @Override
     public CompletionStage<TxnResponse> txn(TxnRequest request) {
-        return runAsync(() -> kv.txn(request)).thenApply(response -> {
-            if (TxnValidator.isReadOnly(request)) {
-                authorizer().checkTxn(request);
+        return runAsync(() -> kv.txn(principal, request)).thenApply(response -> {
+            if (!Rpc.TXN.writes(request)) {
+                Rpc.TXN.visit(request, authorizer());
             }
             return response;
         });
@@ -99,22 +100,20 @@ final class InProcessKvClient implements LocalKvClient {
     @Override
     public CompletionStage<RangeResponse> range(RangeRequest request) {
         return runAsync(() -> kv.range(request)).thenApply(response -> {
-            authorizer().checkRange(request);
+            Rpc.RANGE.visit(request, authorizer());
             return response;
         });
     }
 
     @Override
     public CompletionStage<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-        return runAsync(() -> kv.deleteRange(request));
+        return runAsync(() -> kv.deleteRange(principal, request));
     }
 
     @Override
     public CompletionStage<LeaseGrantResponse> grantLease(long ttlSeconds) {
         return runAsync(() -> leases.grant(
-                caller,
-                memory.tenant(),
-                LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()));
+                principal, LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build()));
     }
 
     /** Runs an operation. An error that it throws reaches the caller like one that it completes with. */

@@ -10,6 +10,7 @@ import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.config.SecurityOptions;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.TokenOptions;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.tls.CertificateNames;
 import dev.pharos.server.observation.log.LogThrottle;
@@ -50,12 +51,9 @@ public final class Authenticator implements AutoCloseable {
             Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
-    /** Memory for the logins in progress, also those whose clients have given up: 10,000 from one address. */
-    private static final int MAX_LOGIN_BYTES = 32 << 20;
-
     private static final int LOGIN_OVERHEAD_BYTES = 2048;
 
-    private final FairBudget loginMemory = new FairBudget(MAX_LOGIN_BYTES);
+    private final FairBudget loginMemory;
     private final MemberContext member;
     private final TokenProvider tokens;
     private final PasswordVerifier passwords;
@@ -68,14 +66,15 @@ public final class Authenticator implements AutoCloseable {
      *
      * @throws SecuritySetupException if the JWT keys can't be used
      */
-    public Authenticator(MemberContext member, SecurityOptions options, ServerLog log) {
+    public Authenticator(MemberContext member, SecurityOptions options, MemberMemoryPlan memory, ServerLog log) {
+        this.loginMemory = memory.logins();
         this.member = member;
         this.log = log;
         TokenOptions token = options.auth().token();
         try {
             this.tokens = token.kind().equals("jwt")
                     ? new JwtTokenProvider(token.settings(), Clock.systemUTC(), log)
-                    : new SimpleTokenProvider(member, options.auth().simpleTokenTtl());
+                    : new SimpleTokenProvider(member, options.auth().simpleTokenTtl(), memory);
         } catch (IllegalArgumentException unusable) {
             throw new SecuritySetupException("--auth-token", unusable);
         }
@@ -122,11 +121,6 @@ public final class Authenticator implements AutoCloseable {
                 token.startsWith(BEARER) ? token.substring(BEARER.length()) : token,
                 session == null || !trustsCommonNames ? "" : CertificateNames.commonName(session),
                 address);
-    }
-
-    /** Whether members learn of tokens from the log, so that one that lags may not know a valid token yet. */
-    public boolean hasTokensInLog() {
-        return tokens instanceof SimpleTokenProvider;
     }
 
     /** Whether the certificate of a connection names a user, which is only honoured over gRPC. */

@@ -3,8 +3,10 @@ package dev.pharos.server.security;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.Tenant;
 import io.grpc.Context;
 import java.util.Objects;
@@ -12,7 +14,9 @@ import java.util.function.Supplier;
 
 /** What the client of one call has presented, and from where. Immutable. */
 public final class ClientCredentials implements Caller {
-    private static final Context.Key<ClientCredentials> CURRENT = Context.key("credentials");
+    private static final Context.Key<Call> CURRENT = Context.key("credentials");
+
+    private record Call(ClientCredentials credentials, Principal.Origin origin) {}
 
     private final TokenProvider tokens;
     private final String token;
@@ -28,12 +32,27 @@ public final class ClientCredentials implements Caller {
 
     /** Returns the credentials of the call that this thread handles. */
     public static ClientCredentials current() {
+        return currentCall().credentials();
+    }
+
+    /** Returns the principal of the call that this thread handles. */
+    public static Principal currentPrincipal() {
+        Call call = currentCall();
+        return new Principal(call.credentials(), ChargedCall.currentAccount().tenant(), call.origin());
+    }
+
+    private static Call currentCall() {
         return Objects.requireNonNull(CURRENT.get(), "the call has not passed the AuthInterceptor");
     }
 
+    /** Describes a request of this client for the audit log. */
+    public Principal.Origin originOf(String call) {
+        return new Principal.Origin(call, address(), commonName);
+    }
+
     /** Returns a gRPC context in which these credentials are the current ones. */
-    public Context newContext() {
-        return Context.current().withValue(CURRENT, this);
+    public Context newContext(Principal.Origin origin) {
+        return Context.current().withValue(CURRENT, new Call(this, origin));
     }
 
     /** A token takes precedence over a certificate, even an invalid one. */

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -28,15 +29,22 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /**
  * JSON web tokens (JWT) with etcd's claims: {@code username}, {@code revision} and {@code exp}. The options alone
  * decide on the algorithm and the keys; nothing in a token is parsed before its signature is verified.
+ *
+ * <p>The additional claim {@code credential} is a checksum of the user's salted password hash. It ends the token when
+ * the password changes or the user is deleted, also for the calls that etcd accepts with an outdated revision. Tokens
+ * that etcd or another issuer has signed do not have it.
  */
 final class JwtTokenProvider implements TokenProvider {
     private static final int MAX_CACHED_TOKENS = 10_000;
 
-    private record Claims(AuthInfo owner, long expirySeconds) {}
+    private static final String CREDENTIAL = "credential";
+
+    private record Claims(AuthInfo owner, long expirySeconds, OptionalLong credential) {}
 
     /** The keys with the tokens that they have signed and verified. New keys start with empty caches. */
     private record KeyRing(JwtKeys keys, Cache<Claims, String> signed, Cache<String, Claims> verified) {}
@@ -77,7 +85,9 @@ final class JwtTokenProvider implements TokenProvider {
     @Override
     public CompletionStage<String> issue(String user, AuthState state) {
         Claims claims = new Claims(
-                new AuthInfo(user, state.revision()), clock.instant().plus(ttl).getEpochSecond());
+                new AuthInfo(user, state.revision()),
+                clock.instant().plus(ttl).getEpochSecond(),
+                OptionalLong.of(credentialOf(user, state)));
         return CompletableFuture.supplyAsync(
                 () -> {
                     KeyRing current = ring.refresh();
@@ -86,8 +96,16 @@ final class JwtTokenProvider implements TokenProvider {
                 thread);
     }
 
+    private static long credentialOf(String user, AuthState state) {
+        CRC32 checksum = new CRC32();
+        state.findUser(user)
+                .ifPresent(found -> checksum.update(found.getPassword().asReadOnlyByteBuffer()));
+        return checksum.getValue();
+    }
+
     private static String sign(Claims claims, JwtKeys keys) {
         JsonObject payload = new JsonObject();
+        claims.credential().ifPresent(checksum -> payload.addProperty(CREDENTIAL, checksum));
         payload.addProperty("exp", claims.expirySeconds());
         payload.addProperty("revision", claims.owner().revision());
         payload.addProperty("username", claims.owner().user());
@@ -110,6 +128,9 @@ final class JwtTokenProvider implements TokenProvider {
             claims.ifPresent(valid -> current.verified().put(token, valid));
         }
         return claims.filter(valid -> clock.instant().getEpochSecond() < valid.expirySeconds())
+                .filter(valid -> valid.credential().isEmpty()
+                        || valid.credential().getAsLong()
+                                == credentialOf(valid.owner().user(), state))
                 .map(Claims::owner);
     }
 
@@ -131,7 +152,10 @@ final class JwtTokenProvider implements TokenProvider {
             AuthInfo owner = new AuthInfo(
                     field(payload, "username").getAsString(),
                     field(payload, "revision").getAsLong());
-            return Optional.of(new Claims(owner, field(payload, "exp").getAsLong()));
+            OptionalLong credential = payload.has(CREDENTIAL)
+                    ? OptionalLong.of(field(payload, CREDENTIAL).getAsLong())
+                    : OptionalLong.empty();
+            return Optional.of(new Claims(owner, field(payload, "exp").getAsLong(), credential));
         } catch (IllegalArgumentException | IllegalStateException | JsonParseException malformed) {
             return Optional.empty();
         }

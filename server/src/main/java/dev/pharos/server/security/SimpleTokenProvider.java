@@ -6,10 +6,9 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.apply.AppliedResult;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
-import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
-import dev.pharos.wire.proto.etcdserverpb.InternalAuthenticateRequest;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -24,8 +23,7 @@ final class SimpleTokenProvider implements TokenProvider {
     private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     private static final int RANDOM_LETTERS = 16;
 
-    /** A sixteenth of the heap. Clients whose token is evicted log in again. */
-    private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 16 / 256;
+    private static final int TOKEN_BYTES = 256;
 
     /** A token ends with the password that it was issued for, also if a snapshot brings the change. */
     private record Owner(String user, ByteString passwordHash) {}
@@ -35,25 +33,23 @@ final class SimpleTokenProvider implements TokenProvider {
 
     private final Cache<String, Owner> owners;
 
-    SimpleTokenProvider(MemberContext member, Duration ttl) {
+    SimpleTokenProvider(MemberContext member, Duration ttl, MemberMemoryPlan memory) {
         this.member = member;
         this.owners = Caffeine.newBuilder()
                 .expireAfterAccess(ttl)
-                .maximumSize(MAX_TOKENS)
+                .maximumSize(memory.tokenBytes() / TOKEN_BYTES)
                 .executor(Runnable::run)
                 .build();
+        memory.budget().measure("tokens", memory.tokenBytes(), () -> TOKEN_BYTES * owners.estimatedSize());
     }
 
     @Override
     public CompletionStage<String> issue(String user, AuthState state) {
         StringBuilder letters = new StringBuilder();
         random.ints(RANDOM_LETTERS, 0, LETTERS.length()).forEach(at -> letters.append(LETTERS.charAt(at)));
-        var login = InternalAuthenticateRequest.newBuilder().setName(user).setSimpleToken(letters.toString());
-        return member.propose(
-                        Caller.ANONYMOUS,
-                        InternalRaftRequest.newBuilder().setAuthenticate(login),
-                        AuthenticateResponse.class)
-                .thenApply(response -> hasMembersOf34() ? response.getToken() : withPreviousIndex(response.getToken()));
+        return member.ownWrites()
+                .announceToken(user, letters.toString())
+                .thenApply(token -> hasMembersOf34() ? token : withPreviousIndex(token));
     }
 
     private boolean hasMembersOf34() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.pharos.server.chaos.WireBytes;
 import dev.pharos.server.listen.fakes.FakeServer;
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairExecutor;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -124,7 +125,11 @@ class ResponseFlowControlTest {
     @Test
     void clients_that_do_not_read_cannot_block_others_and_are_cancelled() throws Exception {
         listener.stop(Duration.ZERO);
-        listener = start(new ResponseLimits(new FairExecutor(workers, 100), 8 << 20, Duration.ofSeconds(1)));
+        listener = start(new ResponseLimits(
+                new FairExecutor(workers, 100),
+                new FairBudget(8 << 20),
+                new FairBudget(64 << 20),
+                Duration.ofSeconds(1)));
         ManagedChannel slowClient = dial();
         List<UnreadCall> unreadCalls = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -148,7 +153,7 @@ class ResponseFlowControlTest {
     void streams_of_ended_calls_are_reset_if_a_client_leaves_many_open() throws Exception {
         listener.stop(Duration.ZERO);
         listener = start(new ResponseLimits(
-                FairExecutor.direct(), 1 << 20, Duration.ofSeconds(30), 20L * GrpcRequestFilter.CALL_BYTES));
+                FairExecutor.direct(), new FairBudget(1 << 20), new FairBudget(20L * GrpcRequestFilter.CALL_BYTES)));
         WireBytes calls = new WireBytes().http2();
         for (int stream = 1; stream < 100; stream += 2) {
             calls.call(stream, "/no.Such/Method");
@@ -227,7 +232,11 @@ class ResponseFlowControlTest {
     void responses_that_fail_for_lack_of_memory_release_their_share() throws Exception {
         listener.stop(Duration.ZERO);
         listener = start(
-                new ResponseLimits(new FairExecutor(workers, 100), 8 << 20, Duration.ofSeconds(10)),
+                new ResponseLimits(
+                        new FairExecutor(workers, 100),
+                        new FairBudget(8 << 20),
+                        new FairBudget(64 << 20),
+                        Duration.ofSeconds(10)),
                 streaming((request, responses) -> {
                     ((ServerCallStreamObserver<StreamedResponse>) responses).setOnCancelHandler(() -> {});
                     responses.onNext(

@@ -15,6 +15,7 @@ import dev.pharos.wire.proto.pharospb.FollowRequest;
 import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +77,21 @@ final class FollowersTest {
         Await.until(
                 "the member has no lease",
                 () -> ((LeaseLeasesResponse) root.call("LeaseLeases", "")).getLeasesCount() == 1);
+    }
+
+    @Test
+    void a_follower_that_exceeds_its_quota_is_told_so_and_does_not_stop_others() throws Exception {
+        root.call("Put", "key: 'pharos.quotas/user/a' value: '{\"keys\":3}'");
+        RecordingStreamObserver<Message> responses = new RecordingStreamObserver<>();
+        String positions = IntStream.range(0, 10)
+                .mapToObj(i -> " positions {prefix: 'a/" + i + "/'}")
+                .collect(Collectors.joining());
+
+        root.logIn("a").open("Follow", responses).onNext(UserClient.request("Follow", "lease: 1" + positions));
+        follow(root, List.of("b/orders/"));
+
+        assertThat(responses.end()).contains("quota exceeded");
+        Await.until(() -> keysOf("a", "") == 0 && keysOf("b", "") == 1);
     }
 
     @Test

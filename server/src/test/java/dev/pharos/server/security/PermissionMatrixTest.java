@@ -8,7 +8,7 @@ import dev.pharos.server.api.gateway.GatewayRoutes;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.blackbox.Connection;
 import dev.pharos.server.embedded.LocalCluster;
-import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,6 +87,8 @@ class PermissionMatrixTest {
             Follow               |          | positions {prefix: 'app/f/'} positions {prefix: 'app'}
             IsWatched            | r p      | key: 'app/k'
             Multiplex            | - n r w p| calls {id: 1 method: 'etcdserverpb.KV/Put' request: '\\n\\005app/k'}
+            Render               | n r w p  | page: 'moment'
+            ReadChanges          |          |
             MemberAdd            |          |
             MemberRemove         |          |
             MemberUpdate         |          |
@@ -170,7 +172,7 @@ class PermissionMatrixTest {
                 assertThat(refusalIn(as(user).outcome(method, row[2])))
                         .as("%s: %s", user, row[2])
                         .isEqualTo(expected);
-                if (Multiplexing.CARRIED.contains(UserClient.METHODS.get(method).getFullMethodName())) {
+                if (Rpc.of(UserClient.METHODS.get(method)).has(Rpc.Trait.MULTIPLEXED)) {
                     assertThat(refusalIn(as(user).carriedOutcome(method, row[2])))
                             .as("%s in the stream: %s", user, row[2])
                             .isEqualTo(expected);
@@ -205,7 +207,11 @@ class PermissionMatrixTest {
     }
 
     private static String post(String path, UserClient user, Message request) throws Exception {
-        HttpRequest.Builder post = HttpRequest.newBuilder(URI.create(cluster.clientUrl() + path))
+        return post(URI.create(cluster.clientUrl() + path), user, request);
+    }
+
+    static String post(URI url, UserClient user, Message request) throws Exception {
+        HttpRequest.Builder post = HttpRequest.newBuilder(url)
                 .POST(HttpRequest.BodyPublishers.ofString(JsonFormat.printer().print(request)));
         if (!user.token().isEmpty()) {
             post.header("Authorization", user.token());

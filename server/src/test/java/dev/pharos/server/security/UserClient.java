@@ -15,9 +15,11 @@ import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.pharospb.Answer;
 import dev.pharos.wire.proto.pharospb.AnswerBatch;
+import dev.pharos.wire.proto.pharospb.BackupsGrpc;
 import dev.pharos.wire.proto.pharospb.Call;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
+import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
@@ -65,7 +67,9 @@ record UserClient(Channel channel, String token) {
                         CallsGrpc.getServiceDescriptor(),
                         TurnsGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
-                        FollowersGrpc.getServiceDescriptor())
+                        FollowersGrpc.getServiceDescriptor(),
+                        ConsoleGrpc.getServiceDescriptor(),
+                        BackupsGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .forEach(
                         method -> methods.put(method.getBareMethodName(), (MethodDescriptor<Message, Message>) method));

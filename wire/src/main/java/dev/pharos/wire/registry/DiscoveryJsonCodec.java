@@ -7,12 +7,15 @@ import com.google.gson.JsonParser;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.value.Bytes;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +26,69 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class DiscoveryJsonCodec {
-    /** Every consumer keeps the decoded values, which can take ten times as much memory. */
     private static final int MAX_BYTES = 64 * 1024;
 
+    /** Of tags, metadata, ports and settings, each. Decoded, an entry of a few bytes takes about a hundred. */
+    private static final int MAX_ENTRIES = 256;
+
+    /** What a registration and a link add to an instance: the reason of its health, and its site. */
+    private static final int RESERVED_ENTRIES = 2;
+
+    private static final int RESERVED_BYTES = 2048;
+
+    private static final int STRING_BYTES = 64;
+
     private DiscoveryJsonCodec() {}
+
+    /**
+     * Checks that consumers will accept an instance, also when its health has been added.
+     *
+     * @throws IllegalArgumentException if it is too large
+     */
+    public static ServiceInstance requireReadable(ServiceInstance instance) {
+        requireFew("tags", instance.attributes().tags().size(), MAX_ENTRIES);
+        requireFew("ports", instance.ports().size(), MAX_ENTRIES);
+        requireFew("metadata entries", instance.attributes().metadata().size(), MAX_ENTRIES - RESERVED_ENTRIES);
+        requireFew("bytes", encode(instance).length(), MAX_BYTES - RESERVED_BYTES);
+        return instance;
+    }
+
+    /**
+     * Checks that consumers will accept the settings of a service.
+     *
+     * @throws IllegalArgumentException if they are too large
+     */
+    public static ServiceSettings requireReadable(ServiceSettings settings) {
+        requireFew("settings", settings.values().size(), MAX_ENTRIES);
+        requireFew("bytes", encode(settings).length(), MAX_BYTES);
+        return settings;
+    }
+
+    private static void requireFew(String what, int count, int limit) {
+        if (count > limit) {
+            throw new IllegalArgumentException(
+                    "a record may have " + limit + " " + what + ", but this one has " + count);
+        }
+    }
+
+    /** Returns about how much of the heap a decoded instance takes. */
+    public static long heapBytes(ServiceInstance instance) {
+        InstanceAttributes attributes = instance.attributes();
+        return Stream.of(
+                        List.of(
+                                instance.id(),
+                                instance.host(),
+                                attributes.zone(),
+                                attributes.version(),
+                                attributes.origin()),
+                        instance.ports().keySet(),
+                        attributes.tags(),
+                        attributes.metadata().keySet(),
+                        attributes.metadata().values())
+                .flatMap(Collection::stream)
+                .mapToLong(text -> STRING_BYTES + 2L * text.length())
+                .sum();
+    }
 
     public static Bytes encode(ServiceInstance instance) {
         JsonObject json = new JsonObject();
@@ -123,6 +185,7 @@ public final class DiscoveryJsonCodec {
     private static InstanceAttributes attributes(JsonObject json) {
         Set<String> tags = new LinkedHashSet<>();
         if (json.has("tags")) {
+            requireFew("tags", json.getAsJsonArray("tags").size(), MAX_ENTRIES);
             json.getAsJsonArray("tags").forEach(tag -> tags.add(tag.getAsString()));
         }
         return new InstanceAttributes(
@@ -163,7 +226,8 @@ public final class DiscoveryJsonCodec {
             }
             return decoder.apply(JsonParser.parseString(value.toUtf8()).getAsJsonObject());
         } catch (RuntimeException malformed) {
-            throw new MalformedValueException(value.toUtf8(), malformed);
+            throw new MalformedValueException(
+                    value.slice(0, Math.min(value.length(), MAX_BYTES)).toUtf8(), malformed);
         }
     }
 
@@ -178,6 +242,7 @@ public final class DiscoveryJsonCodec {
     private static <T> Map<String, T> entries(@Nullable JsonObject object, Function<JsonElement, T> decoder) {
         Map<String, T> entries = new LinkedHashMap<>();
         if (object != null) {
+            requireFew("entries in one object", object.size(), MAX_ENTRIES);
             object.entrySet().forEach(entry -> entries.put(entry.getKey(), decoder.apply(entry.getValue())));
         }
         return entries;

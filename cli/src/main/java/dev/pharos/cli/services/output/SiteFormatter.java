@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.output.AlignedColumns;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.registry.SiteShare;
@@ -39,7 +40,7 @@ public final class SiteFormatter {
             Stream.of(link.problem(), link.report().skipped())
                     .filter(note -> !note.isEmpty())
                     .forEach(note -> notes.append(
-                            "\n%s %s: %s\n".formatted(link.site(), link.prefix(), note.replaceAll("\\p{C}", "?"))));
+                            "\n%s %s: %s\n".formatted(link.site(), link.prefix(), TerminalText.line(note))));
         }
         AlignedColumns calls = AlignedColumns.withHead("SERVICE", "SITE", "CALLS", "AVAILABLE", "NOTE");
         shares.forEach((service, sites) -> sites.forEach(site -> calls.row(

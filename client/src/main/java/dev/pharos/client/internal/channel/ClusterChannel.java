@@ -9,6 +9,7 @@ import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -237,7 +238,7 @@ public final class ClusterChannel implements AutoCloseable {
 
     CompletableFuture<AuthenticatedConnection> acquireConnection(
             MethodDescriptor<?, ?> method, LeaderRequirement leaderRequirement) {
-        return method.getFullMethodName().equals("etcdserverpb.Auth/Authenticate")
+        return Rpc.AUTHENTICATE.is(method)
                 ? ConnectionAcquisition.acquire(
                         activeEndpoint, leaderRequirement, () -> CompletableFuture.completedFuture(NO_TOKEN))
                 : ConnectionAcquisition.acquire(activeEndpoint, leaderRequirement, authTokens::get);
@@ -246,7 +247,7 @@ public final class ClusterChannel implements AutoCloseable {
     /** Returns the stream that may carry a request; null if the request must be made alone. */
     @Nullable
     Multiplexer multiplexerFor(RpcRequest<?, ?> request, AuthenticatedConnection target) {
-        if (!options.isMultiplexing() || !RpcSemantics.isCarried(request)) {
+        if (!options.isMultiplexing() || !request.canBeMultiplexed()) {
             return null;
         }
         int maxBytes = options.messageLimits().maxReceiveBytes();

@@ -1,6 +1,10 @@
 package dev.pharos.client.internal.channel;
 
+import com.google.protobuf.MessageLite;
+import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 
@@ -14,6 +18,8 @@ public record RpcRequest<Q, A>(MethodDescriptor<Q, A> method, Q request, RetryPo
     /** About a hundred years. */
     public static final Duration UNLIMITED = Duration.ofDays(100 * 365);
 
+    private static final int MAX_MULTIPLEXED_PAIRS = 64;
+
     /** Creates a request that may be repeated even if it may have been applied. */
     public static <Q, A> RpcRequest<Q, A> idempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         return new RpcRequest<>(method, request, RetryPolicy.REPEATABLE, timeout);
@@ -22,5 +28,21 @@ public record RpcRequest<Q, A>(MethodDescriptor<Q, A> method, Q request, RetryPo
     /** Creates a request that is never repeated once it may have been applied. */
     public static <Q, A> RpcRequest<Q, A> nonIdempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         return new RpcRequest<>(method, request, RetryPolicy.ONCE, timeout);
+    }
+
+    /** Returns the properties of the method. */
+    Rpc rpc() {
+        return Rpc.of(method);
+    }
+
+    /** Returns whether the request is short, and its response probably too, so that it can share a stream. */
+    boolean canBeMultiplexed() {
+        boolean mayBeLong = request instanceof RangeRequest range
+                && !range.getRangeEnd().isEmpty()
+                && !range.getCountOnly()
+                && (range.getLimit() <= 0 || range.getLimit() > MAX_MULTIPLEXED_PAIRS);
+        return !mayBeLong
+                && rpc().has(Rpc.Trait.MULTIPLEXED)
+                && ((MessageLite) request).getSerializedSize() <= Multiplexing.BATCH_BYTES;
     }
 }

@@ -8,6 +8,7 @@ import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.ErrorExplanation;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -32,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 // The ignored futures belong to scheduled tasks and to the last stages of chains.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcConnection> {
-    private static final String WATCH = "etcdserverpb.Watch/Watch";
-    private static final String LEASE_KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
 
     private final ClusterChannel channel;
     private final MethodDescriptor<Q, A> method;
@@ -142,7 +141,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
 
     /** Only lease renewals change anything; all other streams just read. */
     private CallFailedException failure(Status status, String explanation) {
-        boolean mayBeApplied = method.getFullMethodName().equals(LEASE_KEEP_ALIVE);
+        boolean mayBeApplied = Rpc.LEASE_KEEP_ALIVE.is(method);
         return CallFailedException.of(status, mayBeApplied ? Outcome.UNKNOWN : Outcome.NOT_APPLIED, explanation);
     }
 
@@ -218,7 +217,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
     @Override
     public void onActiveEndpointChanged(GrpcConnection active) {
         Object usedId = currentConnectionId();
-        if (method.getFullMethodName().equals(WATCH) && usedId != null && usedId != active.connectionId()) {
+        if (Rpc.WATCH.is(method) && usedId != null && usedId != active.connectionId()) {
             end(Status.UNAVAILABLE.withDescription("the active member is now " + active.endpoint()));
         }
     }
@@ -259,7 +258,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
             if (!hasResponse) {
                 markAnswered();
             }
-            if (method.getFullMethodName().equals(WATCH) && isTokenExpired((WatchResponse) message)) {
+            if (Rpc.WATCH.is(method) && isTokenExpired((WatchResponse) message)) {
                 end(Status.UNAVAILABLE.withDescription("the auth token has expired"));
             } else {
                 acquired.token().markAccepted();

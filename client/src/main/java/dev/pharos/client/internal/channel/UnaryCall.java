@@ -14,6 +14,7 @@ import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.RetryPolicy;
+import dev.pharos.wire.internal.Rpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
@@ -68,7 +69,8 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     UnaryCall(ClusterChannel channel, RpcRequest<Q, A> request) {
         this.channel = channel;
         this.request = request;
-        this.leaderRequirement = RpcSemantics.leaderRequirementOf(request);
+        this.leaderRequirement =
+                request.rpc().isLocal(request.request()) ? LeaderRequirement.NOT_REQUIRED : LeaderRequirement.REQUIRED;
         this.deadline = Deadline.after(request.timeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -133,7 +135,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     private void send(AuthenticatedConnection target) {
         Attempt next = new Attempt(target);
         if (!answer.isDone() && registerAttempt(next)) {
-            if (!RpcSemantics.waits(request)) {
+            if (!request.rpc().isWaitingRead()) {
                 channel.activeEndpoint().onRequestSent(this, next.connectionId);
             }
             next.start();
@@ -187,7 +189,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     }
 
     private Outcome outcome(boolean lastMayBeApplied) {
-        return (mayBeApplied || lastMayBeApplied) && !RpcSemantics.isRead(request)
+        return (mayBeApplied || lastMayBeApplied) && request.rpc().effect() != Rpc.Effect.READ
                 ? Outcome.UNKNOWN
                 : Outcome.NOT_APPLIED;
     }
@@ -254,7 +256,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
     public void onActiveEndpointChanged(GrpcConnection active) {
         // Other calls end soon, or are moved when they are overdue.
         Attempt running = latest;
-        if (RpcSemantics.waits(request) && running != null && running.connectionId != active.connectionId()) {
+        if (request.rpc().isWaitingRead() && running != null && running.connectionId != active.connectionId()) {
             latest = null;
             running.cancel();
             moveTo(active);

@@ -1,5 +1,9 @@
 package dev.pharos.client.internal.program;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.Tenant;
 import io.netty.channel.Channel;
 import java.util.Collections;
@@ -13,22 +17,25 @@ import java.util.Set;
 // The pipeline shows that a channel is closed.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpConnections {
+    private static final long PAGES_BYTES = 8 << 20;
+
     private final HttpService.Limits limits;
-    private final Map<Tenant, Share> shares = new HashMap<>();
+    private final FairBudget memory;
+
+    /** By address. The connection that has been quiet for the longest time comes first. */
+    private final Map<Tenant, Set<Connection>> open = new HashMap<>();
+
     private int count;
-    private long bytes;
 
-    /** What one address has. */
-    private static final class Share {
-        /** The one that has been quiet for the longest time comes first. */
-        final Set<Connection> open = new LinkedHashSet<>();
-
-        /** Includes the requests of closed connections that are still being handled. */
-        long bytes;
+    /** @param memory is charged for the connections; when it is exceeded, the address that holds the most loses some */
+    public HttpConnections(HttpService.Limits limits, FairBudget memory) {
+        this.limits = limits;
+        this.memory = memory;
     }
 
-    public HttpConnections(HttpService.Limits limits) {
-        this.limits = limits;
+    /** Creates the connections of a listener that serves a few pages. */
+    static HttpConnections forPages() {
+        return new HttpConnections(HttpService.Limits.PAGES, new FairBudget(PAGES_BYTES));
     }
 
     HttpService.Limits limits() {
@@ -38,8 +45,7 @@ public final class HttpConnections {
     /** Makes room for a new connection. Idle ones go before those that wait for an answer. */
     Connection admit(Channel channel) {
         if (count >= limits.maxConnections()) {
-            Set<Connection> most =
-                    Collections.max(shares.values(), Comparator.comparingInt(share -> share.open.size())).open;
+            Set<Connection> most = Collections.max(open.values(), Comparator.comparingInt(Set::size));
             most.stream()
                     .filter(each -> !each.isWaiting)
                     .findFirst()
@@ -57,44 +63,52 @@ public final class HttpConnections {
         boolean isWaiting;
 
         private final Channel channel;
-        private final Share share;
-        private long held;
+        private final Account account;
+        private long requestBytes;
+        private boolean isOpen = true;
 
         private Connection(Channel channel) {
             this.channel = channel;
             this.client = Tenant.of(channel.remoteAddress());
-            this.share = shares.computeIfAbsent(client, first -> new Share());
-            share.open.add(this);
+            this.account = memory.open(client).evictableBy(this::evict);
+            open.computeIfAbsent(client, first -> new LinkedHashSet<>()).add(this);
             count++;
             channel.closeFuture().addListener(closed -> forget());
+            charge(limits.connectionBytes());
         }
 
         /** Counts more memory. That may close this connection, or another one. */
         void hold(long more) {
-            if (!share.open.contains(this)) {
-                return;
+            if (isOpen) {
+                requestBytes += more;
+                charge(more);
             }
-            add(more);
-            if (bytes > limits.maxMemory()) {
-                Collections.max(shares.values(), Comparator.comparingLong(each -> each.bytes)).open.stream()
-                        .max(Comparator.comparingLong(each -> each.held))
-                        .ifPresent(Connection::close);
-            }
+        }
+
+        private void charge(long bytes) {
+            account.charge(bytes);
+            memory.evictDownTo(memory.capacityBytes());
         }
 
         /** Ends a request. */
         void release() {
-            add(-held);
-            if (share.open.remove(this)) {
-                share.open.add(this);
+            account.release(requestBytes);
+            requestBytes = 0;
+            if (isOpen) {
+                Set<Connection> own = requireNonNull(open.get(client));
+                own.remove(this);
+                own.add(this);
+            } else {
+                account.close();
             }
-            dropEmptyShare();
         }
 
-        private void add(long more) {
-            held += more;
-            share.bytes += more;
-            bytes += more;
+        private void evict() {
+            if (channel.eventLoop().inEventLoop()) {
+                close();
+            } else if (!channel.eventLoop().isShuttingDown()) {
+                channel.eventLoop().execute(this::close);
+            }
         }
 
         private void close() {
@@ -102,18 +116,16 @@ public final class HttpConnections {
             channel.close();
         }
 
+        /** A request that is still being handled keeps its memory, and closing the connection again frees nothing. */
         private void forget() {
-            if (share.open.remove(this)) {
+            if (isOpen) {
+                isOpen = false;
+                open.computeIfPresent(client, (same, own) -> own.remove(this) && own.isEmpty() ? null : own);
                 count--;
+                account.stopEviction();
                 if (!isWaiting) {
                     release();
                 }
-            }
-        }
-
-        private void dropEmptyShare() {
-            if (share.open.isEmpty() && share.bytes == 0) {
-                shares.remove(client, share);
             }
         }
     }

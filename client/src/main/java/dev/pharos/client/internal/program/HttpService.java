@@ -32,12 +32,14 @@ public final class HttpService implements AutoCloseable {
      * What clients may use. If there are too many connections, or they hold too much memory, the address with the most
      * loses one, so it locks nobody else out.
      *
+     * @param connectionBytes what an idle connection is charged
      * @param timeout for sending a request, and for reading an answer
      * @param isPersistent whether a connection takes further requests. If not, the timeout includes the handler's time
      */
-    public record Limits(int maxConnections, int maxBodyBytes, long maxMemory, Duration timeout, boolean isPersistent) {
+    public record Limits(
+            int maxConnections, int maxBodyBytes, int connectionBytes, Duration timeout, boolean isPersistent) {
         /** For a few pages, such as metrics. */
-        public static final Limits PAGES = new Limits(256, 0, 64 << 20, Duration.ofSeconds(30), false);
+        public static final Limits PAGES = new Limits(256, 0, 0, Duration.ofSeconds(30), false);
     }
 
     /**
@@ -118,7 +120,7 @@ public final class HttpService implements AutoCloseable {
      * @param setUp gets each new connection first, to add TLS
      */
     public HttpService(InetSocketAddress address, Consumer<Channel> setUp, Handler handler) throws IOException {
-        this(address, newEventLoop(), new HttpConnections(Limits.PAGES), setUp, handler);
+        this(address, newEventLoop(), HttpConnections.forPages(), setUp, handler);
     }
 
     /** @param loop from {@link #newEventLoop}; it ends with this service */
@@ -160,8 +162,7 @@ public final class HttpService implements AutoCloseable {
 
     /** Serves a page on a connection of another listener, which must limit their number. */
     public static void serve(ChannelPipeline pipeline, Handler handler) {
-        HttpExchange.install(
-                pipeline, Limits.PAGES, new HttpConnections(Limits.PAGES).admit(pipeline.channel()), handler);
+        HttpExchange.install(pipeline, Limits.PAGES, HttpConnections.forPages().admit(pipeline.channel()), handler);
     }
 
     public int port() {

@@ -3,6 +3,7 @@ package dev.pharos.client.internal.program;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import dev.pharos.wire.internal.budget.HeapBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,6 +63,23 @@ public final class ProgramMetrics {
     public void addSamples(String name, String help, Supplier<List<Sample>> source) {
         helpByName.put(prefix + name, help);
         samplesByName.put(prefix + name, source);
+    }
+
+    /** Declares the gauges of a memory plan. */
+    public void addMemory(HeapBudget heap) {
+        addSamples(
+                "memory_bytes",
+                "Heap that a part of the memory plan uses.",
+                () -> heap.parts().stream()
+                        .map(part -> new Sample(Map.of("part", part.name()), (double)
+                                part.usedBytes().getAsLong()))
+                        .toList());
+        addSamples(
+                "memory_limit_bytes",
+                "Heap that the part may use.",
+                () -> heap.parts().stream()
+                        .map(part -> new Sample(Map.of("part", part.name()), (double) part.limitBytes()))
+                        .toList());
     }
 
     /** Returns all metrics in the text format 0.0.4. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.wire.internal.budget.FairBudget;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,16 +24,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class HttpServiceTest {
-    private HttpService server = start(new HttpService.Limits(256, 65_536, 1 << 20, Duration.ofMinutes(1), false));
+    private HttpService server = start(new HttpService.Limits(256, 65_536, 0, Duration.ofMinutes(1), false), 1 << 20);
     private final BlockingQueue<HttpService.Request> parked = new LinkedBlockingQueue<>();
 
     HttpServiceTest() throws IOException {}
 
-    private HttpService start(HttpService.Limits limits) throws IOException {
+    private HttpService start(HttpService.Limits limits, long memoryBytes) throws IOException {
         return new HttpService(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 HttpService.newEventLoop(),
-                new HttpConnections(limits),
+                new HttpConnections(limits, new FairBudget(memoryBytes)),
                 connection -> {},
                 request -> {
                     if (request.path().equals("/park")) {
@@ -49,7 +50,7 @@ final class HttpServiceTest {
     @Test
     void a_waiting_request_outlasts_idle_connections_and_large_bodies_and_ends_with_its_client() throws Exception {
         server.close();
-        server = start(new HttpService.Limits(2, 65_536, 100_000, Duration.ofMinutes(1), true));
+        server = start(new HttpService.Limits(2, 65_536, 0, Duration.ofMinutes(1), true), 100_000);
         HttpService.Request request;
         try (Socket waiting = connect()) {
             waiting.getOutputStream().write("GET /first HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));

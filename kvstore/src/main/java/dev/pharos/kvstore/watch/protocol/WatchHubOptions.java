@@ -6,13 +6,19 @@ import java.time.Duration;
  * The options and limits of the watch hub.
  *
  * @param recentBytes the memory for recent events, which serve watchers that are slightly behind
+ * @param revisionBytes the memory for the events of one revision that are read from the history
  * @param fragmentBytes responses above this size are split for watchers that allow it
  * @param readLimit how many events are read at a time for unsynced watchers
  * @param progressInterval the interval of progress notifications; extended by a random part of up to a tenth
  * @param limits the limits for streams and watchers; requests above them are rejected
  */
 public record WatchHubOptions(
-        long recentBytes, int fragmentBytes, ReadLimit readLimit, Duration progressInterval, WatchLimits limits) {
+        long recentBytes,
+        long revisionBytes,
+        int fragmentBytes,
+        ReadLimit readLimit,
+        Duration progressInterval,
+        WatchLimits limits) {
     /** The shortest allowed progress interval. */
     public static final Duration MIN_PROGRESS_INTERVAL = Duration.ofMillis(100);
 
@@ -21,6 +27,7 @@ public record WatchHubOptions(
 
     private static final WatchHubOptions DEFAULT = new WatchHubOptions(
             64L * MIB,
+            256L * MIB,
             1536 * KIB + 512 * KIB,
             new ReadLimit(1000, MIB),
             Duration.ofMinutes(10),
@@ -63,22 +70,26 @@ public record WatchHubOptions(
     }
 
     public WatchHubOptions withRecentBytes(long bytes) {
-        return new WatchHubOptions(bytes, fragmentBytes, readLimit, progressInterval, limits);
+        return new WatchHubOptions(bytes, revisionBytes, fragmentBytes, readLimit, progressInterval, limits);
+    }
+
+    public WatchHubOptions withRevisionBytes(long bytes) {
+        return new WatchHubOptions(recentBytes, bytes, fragmentBytes, readLimit, progressInterval, limits);
     }
 
     public WatchHubOptions withFragmentBytes(int bytes) {
-        return new WatchHubOptions(recentBytes, bytes, readLimit, progressInterval, limits);
+        return new WatchHubOptions(recentBytes, revisionBytes, bytes, readLimit, progressInterval, limits);
     }
 
     public WatchHubOptions withReadLimit(ReadLimit other) {
-        return new WatchHubOptions(recentBytes, fragmentBytes, other, progressInterval, limits);
+        return new WatchHubOptions(recentBytes, revisionBytes, fragmentBytes, other, progressInterval, limits);
     }
 
     public WatchHubOptions withProgressInterval(Duration interval) {
-        return new WatchHubOptions(recentBytes, fragmentBytes, readLimit, interval, limits);
+        return new WatchHubOptions(recentBytes, revisionBytes, fragmentBytes, readLimit, interval, limits);
     }
 
     public WatchHubOptions withLimits(WatchLimits other) {
-        return new WatchHubOptions(recentBytes, fragmentBytes, readLimit, progressInterval, other);
+        return new WatchHubOptions(recentBytes, revisionBytes, fragmentBytes, readLimit, progressInterval, other);
     }
 }

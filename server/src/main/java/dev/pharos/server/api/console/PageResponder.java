@@ -8,6 +8,7 @@ import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.api.console.page.PageException;
 import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.console.page.Viewer;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.BodyAggregator;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
@@ -55,9 +56,9 @@ final class PageResponder implements AutoCloseable {
     private final PageRenderer pages;
     private final PageStreams streams;
     private final Optional<AuditLog> auditLog;
-    private final RenderQueue pageQueue = new RenderQueue("console-read", 2);
+    private final RenderQueue pageQueue;
     private final ResponseSender pageSender;
-    private final RenderQueue prometheusQueue = new RenderQueue("console-prometheus", 1);
+    private final RenderQueue prometheusQueue;
     private final ResponseSender prometheusSender;
     private final long maxPrometheusChars;
 
@@ -71,8 +72,11 @@ final class PageResponder implements AutoCloseable {
         this.streams = streams;
         this.auditLog = context.auditLog();
         this.pageSender = pageSender;
-        this.prometheusSender = new ResponseSender(context.responseBytes());
-        this.maxPrometheusChars = context.responseBytes() / 2;
+        MemberMemoryPlan memory = context.memory();
+        this.pageQueue = new RenderQueue("console-read", 2, memory.waitingPages("console"));
+        this.prometheusQueue = new RenderQueue("console-prometheus", 1, memory.waitingPages("prometheus"));
+        this.prometheusSender = new ResponseSender(memory.unreadPages("prometheus"));
+        this.maxPrometheusChars = prometheusSender.capacityBytes() / 2;
     }
 
     /** Sends a page once, or as a stream of events if the client accepts that. */

@@ -51,8 +51,6 @@ final class PageStreams implements AutoCloseable {
     static final String CONTENT_TYPE = "text/event-stream";
 
     private static final System.Logger LOG = System.getLogger(PageStreams.class.getName());
-    /** The memory of all streams. One tenant gets enough for 4,000 with ordinary requests. */
-    private static final long MAX_STREAMS_BYTES = 24 << 20;
 
     private static final long MIN_STREAM_BYTES = 4096;
     private static final long MAX_FIRST_UPDATE_BYTES = 1 << 20;
@@ -77,7 +75,7 @@ final class PageStreams implements AutoCloseable {
     private final PageRenderer pages;
     private final ResponseSender sender;
     private final boolean allowsChanges;
-    private final FairBudget memory = new FairBudget(MAX_STREAMS_BYTES);
+    private final FairBudget memory;
     private final Multiset<Tenant> openStreams = ConcurrentHashMultiset.create();
     private final Map<Subject, Feed> feeds = new ConcurrentHashMap<>();
     private final ScheduledExecutorService thread =
@@ -110,7 +108,9 @@ final class PageStreams implements AutoCloseable {
     /** The two events of a message. */
     private record Update(ByteString status, ByteString page, long pageHash) {}
 
-    PageStreams(MemberContext member, PageRenderer pages, ResponseSender sender, boolean allowsChanges) {
+    PageStreams(
+            MemberContext member, PageRenderer pages, ResponseSender sender, FairBudget memory, boolean allowsChanges) {
+        this.memory = memory;
         this.member = member;
         this.pages = pages;
         this.sender = sender;
@@ -286,7 +286,8 @@ final class PageStreams implements AutoCloseable {
         }
 
         private void subscribe(Subject subject, Update first) {
-            account = memory.open(Tenant.of(subject.user(), exchange.remoteAddress()));
+            account = memory.open(Tenant.of(subject.user(), exchange.remoteAddress()))
+                    .evictableBy(this::end);
             if (isOver || !account.tryCharge(Math.max(MIN_STREAM_BYTES, exchange.headBytes()))) {
                 exchange.respond(ResponseSender.error(new PageException(
                         503,

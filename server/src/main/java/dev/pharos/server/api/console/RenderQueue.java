@@ -16,15 +16,15 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs renderings on a few threads. Tenants take turns, and the memory of waiting requests is limited. Thread-safe. */
 final class RenderQueue implements AutoCloseable {
-    private static final long MAX_WAITING_BYTES = 8L << 20;
 
-    private final FairBudget waiting = new FairBudget(MAX_WAITING_BYTES);
+    private final FairBudget waiting;
     private final ThreadPoolExecutor threads;
 
     /** The last task of each tenant. Only its first one is in the threads' queue. */
     private final Map<Tenant, CompletableFuture<?>> lastTasks = new ConcurrentHashMap<>();
 
-    RenderQueue(String name, int threadCount) {
+    RenderQueue(String name, int threadCount, FairBudget waiting) {
+        this.waiting = waiting;
         this.threads = new ThreadPoolExecutor(
                 threadCount,
                 threadCount,

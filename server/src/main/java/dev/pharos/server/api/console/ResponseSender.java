@@ -23,8 +23,12 @@ final class ResponseSender {
 
     private final FairBudget budget;
 
-    ResponseSender(long budgetBytes) {
-        this.budget = new FairBudget(budgetBytes);
+    ResponseSender(FairBudget budget) {
+        this.budget = budget;
+    }
+
+    long capacityBytes() {
+        return budget.capacityBytes();
     }
 
     static CompleteHttpResponse error(PageException failure) {
@@ -52,7 +56,8 @@ final class ResponseSender {
      * @return what to run when the write is over; empty if the budget is used up
      */
     Optional<Runnable> reserve(HttpServerExchange exchange, String user, int bytes, Runnable onTimeout) {
-        Account memory = budget.open(Tenant.of(user, exchange.remoteAddress()));
+        Account memory = budget.open(Tenant.of(user, exchange.remoteAddress()))
+                .evictableBy(() -> exchange.executor().execute(onTimeout));
         if (!memory.tryCharge(bytes)) {
             return Optional.empty();
         }

@@ -5,6 +5,7 @@ import dev.pharos.server.api.console.page.PageRenderer;
 import dev.pharos.server.api.gateway.JsonGateway;
 import dev.pharos.server.cluster.peer.client.PeerClient;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
@@ -18,27 +19,25 @@ public final class WebConsole implements AutoCloseable {
     private final PageStreams streams;
     private final PageResponder responder;
 
-    /**
-     * What the console needs from its member.
-     *
-     * @param responseBytes the memory for responses that clients haven't read yet
-     */
+    /** What the console needs from its member. */
     public record Context(
             ServerOptions options,
             PageRenderer.Sources sources,
             Authenticator authenticator,
             Optional<AuditLog> auditLog,
-            long responseBytes) {}
+            MemberMemoryPlan memory) {}
 
     /** Creates the console. It has no threads until it is started or used. */
     public WebConsole(Context context) {
         this.context = context;
-        PageRenderer pages = new PageRenderer(context.sources());
-        ResponseSender sender = new ResponseSender(context.responseBytes());
+        PageRenderer pages =
+                new PageRenderer(context.sources(), context.memory().consoleRenderings());
+        ResponseSender sender = new ResponseSender(context.memory().unreadPages("console"));
         this.streams = new PageStreams(
                 context.sources().member(),
                 pages,
                 sender,
+                context.memory().consoleStreams(),
                 context.options().service().http().jsonGateway());
         this.responder = new PageResponder(context, pages, streams, sender);
     }

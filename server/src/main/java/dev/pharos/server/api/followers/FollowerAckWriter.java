@@ -1,27 +1,29 @@
 package dev.pharos.server.api.followers;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.auth.AuthState;
-import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.ConsumerAck;
-import dev.pharos.wire.internal.budget.Tenant;
+import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.Position;
 import dev.pharos.wire.value.Bytes;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,9 +34,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the keys of this member's groups of followers up to date, with one transaction at a time. They are attached to
- * a lease of the member, which exists while there are followers. So they outlast a member that dies by as long as its
- * followers have to find another one.
+ * Keeps the keys of one tenant's groups of followers up to date, with one transaction at a time, and with the
+ * permissions and quotas of that tenant. The keys are attached to a lease that this member renews while there are
+ * followers. So they outlast a member that dies by as long as its followers have to find another one.
  *
  * <p>Thread-safe: guarded by this object's monitor, which also guards the groups.
  */
@@ -53,12 +55,16 @@ final class FollowerAckWriter {
 
     private final LeaseOperations leases;
 
+    private final Principal principal;
     private final int maxOperations;
 
     private final Map<ByteString, FollowerGroup> groups = new HashMap<>();
 
-    /** Groups to write as soon as possible. The tenants take turns, and none has an empty set. */
-    private final Map<Tenant, Set<FollowerGroup>> urgent = new LinkedHashMap<>();
+    /** Groups to write as soon as possible. */
+    private final Set<FollowerGroup> urgent = new LinkedHashSet<>();
+
+    /** Why the keys of some prefixes cannot be written, until {@link #takeRejections} is called. */
+    private final Map<ByteString, Status> rejections = new HashMap<>();
 
     /** Groups to write at the next tick. */
     private final Set<FollowerGroup> changed = new LinkedHashSet<>();
@@ -72,17 +78,20 @@ final class FollowerAckWriter {
 
     private int ticks;
 
-    /** @param kv may write all keys; the followers' permissions are checked when they report */
-    FollowerAckWriter(KvOperations kv, LeaseOperations leases, int maxOperations) {
+    /** A transaction was rejected, so groups are written one at a time until it is known which one is the cause. */
+    private boolean isSearching;
+
+    FollowerAckWriter(KvOperations kv, LeaseOperations leases, Principal principal, int maxOperations) {
+        this.principal = principal;
         this.kv = kv;
         this.leases = leases;
         this.maxOperations = maxOperations;
     }
 
     /** Replaces the position of a follower. Call {@link #write} after the last one. */
-    synchronized void move(Tenant tenant, @Nullable Position from, @Nullable Position to) {
-        FollowerGroup group = groups.computeIfAbsent(
-                requireNonNullElse(from, to).getPrefix(), prefix -> new FollowerGroup(prefix, tenant));
+    synchronized void move(@Nullable Position from, @Nullable Position to) {
+        FollowerGroup group =
+                groups.computeIfAbsent(requireNonNullElse(from, to).getPrefix(), FollowerGroup::new);
         if (from != null) {
             group.count(from.getRevision(), from.getHolding(), -1);
         }
@@ -99,28 +108,27 @@ final class FollowerAckWriter {
                 unschedule(group);
             }
         } else if (group.isUrgent()) {
-            hurry(group);
+            urgent.add(group);
         } else {
             changed.add(group);
         }
     }
 
-    private void hurry(FollowerGroup group) {
-        urgent.computeIfAbsent(group.tenant, first -> new LinkedHashSet<>()).add(group);
-    }
-
     private void unschedule(FollowerGroup group) {
         changed.remove(group);
-        urgent.computeIfPresent(group.tenant, (same, its) -> its.remove(group) && its.isEmpty() ? null : its);
+        urgent.remove(group);
     }
 
-    private FollowerGroup takeUrgent() {
-        Tenant tenant = urgent.keySet().iterator().next();
-        Set<FollowerGroup> its = requireNonNull(urgent.remove(tenant));
-        urgent.put(tenant, its);
-        FollowerGroup group = its.iterator().next();
-        unschedule(group);
-        return group;
+    /** Returns whether the writer has neither followers nor a lease, so that it can be dropped. */
+    synchronized boolean isIdle() {
+        return groups.isEmpty() && lease == NO_LEASE && !isWriting;
+    }
+
+    /** Returns the prefixes whose keys a quota or a read-only copy has rejected since the last call. */
+    synchronized Map<ByteString, Status> takeRejections() {
+        Map<ByteString, Status> taken = Map.copyOf(rejections);
+        rejections.clear();
+        return taken;
     }
 
     /** Call it every second. */
@@ -130,7 +138,7 @@ final class FollowerAckWriter {
             Set<Bytes> present = Set.copyOf(kv.member().applied().leases().unsortedKeysOf(lease));
             rewrite(group -> !present.contains(Bytes.fromByteString(keyOf(group))));
         }
-        changed.forEach(this::hurry);
+        urgent.addAll(changed);
         changed.clear();
         write();
         long renewed = lease;
@@ -165,12 +173,22 @@ final class FollowerAckWriter {
             LeaseGrantRequest request =
                     LeaseGrantRequest.newBuilder().setTTL(TTL_SECONDS).build();
             send(
-                    () -> leases.grant(Caller.ANONYMOUS, Tenant.SERVER, request),
+                    () -> leases.grant(principal, request),
                     granted -> lease = granted.getID(),
-                    () -> {});
+                    failure -> rejectionOf(failure)
+                            .ifPresent(status -> groups.keySet().forEach(prefix -> rejections.put(prefix, status))));
         } else if (!urgent.isEmpty()) {
             writeUrgent();
         }
+    }
+
+    /** Returns the status of a failure that will not go away by itself. */
+    private static Optional<Status> rejectionOf(Throwable failure) {
+        return CompletionCause.of(failure) instanceof StatusRuntimeException rejected
+                        && !String.valueOf(rejected.getStatus().getDescription())
+                                .startsWith(Quota.RATE_EXCEEDED)
+                ? Optional.of(rejected.getStatus())
+                : Optional.empty();
     }
 
     /** If this fails, the lease expires. */
@@ -179,7 +197,7 @@ final class FollowerAckWriter {
             LeaseRevokeRequest request =
                     LeaseRevokeRequest.newBuilder().setID(lease).build();
             lease = NO_LEASE;
-            send(() -> leases.revoke(Caller.named(AuthState.ROOT), Tenant.SERVER, request), revoked -> {}, () -> {});
+            send(() -> leases.revoke(principal, request), revoked -> {}, failure -> {});
         }
     }
 
@@ -187,8 +205,9 @@ final class FollowerAckWriter {
         List<FollowerGroup> batch = new ArrayList<>();
         List<FollowerGroup> deleted = new ArrayList<>();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        while (batch.size() < maxOperations && !urgent.isEmpty()) {
-            FollowerGroup group = takeUrgent();
+        while (batch.size() < (isSearching ? 1 : maxOperations) && !urgent.isEmpty()) {
+            FollowerGroup group = urgent.iterator().next();
+            unschedule(group);
             batch.add(group);
             ConsumerAck wanted = group.wanted();
             if (wanted == null) {
@@ -204,12 +223,26 @@ final class FollowerAckWriter {
                         .setLease(lease);
             }
         }
+        isSearching &= !urgent.isEmpty();
         send(
-                () -> kv.txn(txn.build()),
+                () -> kv.txn(principal, txn.build()),
                 done -> deleted.forEach(this::onDeleted),
-                () -> batch.stream()
-                        .filter(group -> groups.get(group.prefix) == group)
-                        .forEach(this::hurry));
+                failure -> onFailed(batch, failure));
+    }
+
+    private void onFailed(List<FollowerGroup> batch, Throwable failure) {
+        Optional<Status> rejection = rejectionOf(failure);
+        if (rejection.isPresent() && batch.size() == 1) {
+            isSearching = false;
+            rejections.put(batch.get(0).prefix, rejection.get());
+            onDeleted(batch.get(0));
+        } else if (KvOperations.errorOf(failure).equals(Optional.of(EtcdError.PERMISSION_DENIED))) {
+            // A put needs the permission for all keys of its lease, and the user has lost one. Those keys expire.
+            onLeaseLost(lease);
+        } else {
+            isSearching |= rejection.isPresent();
+            batch.stream().filter(group -> groups.get(group.prefix) == group).forEach(urgent::add);
+        }
     }
 
     private void onDeleted(FollowerGroup group) {
@@ -222,7 +255,7 @@ final class FollowerAckWriter {
         return group.prefix.concat(ByteString.copyFromUtf8("member-" + Long.toHexString(lease)));
     }
 
-    private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Runnable onFailure) {
+    private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
         isWriting = true;
         // The operations may also throw.
         Future<?> unused = CompletableFuture.completedFuture(request)
@@ -231,8 +264,8 @@ final class FollowerAckWriter {
                     synchronized (this) {
                         isWriting = false;
                         isPaused = failure != null;
-                        if (isPaused) {
-                            onFailure.run();
+                        if (failure != null) {
+                            onFailure.accept(failure);
                         } else {
                             onSuccess.accept(response);
                         }

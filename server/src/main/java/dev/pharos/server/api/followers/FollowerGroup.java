@@ -2,17 +2,13 @@ package dev.pharos.server.api.followers;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.wire.internal.ConsumerAck;
-import dev.pharos.wire.internal.budget.Tenant;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The programs that follow one service through this member, and the key that speaks for them. Not thread-safe. */
+/** The programs of a tenant that follow one service through this member, and the key that speaks for them. Not thread-safe. */
 final class FollowerGroup {
 
     final ByteString prefix;
-
-    /** That of its first follower. Its writes wait behind those of this tenant only. */
-    final Tenant tenant;
 
     /** How many followers are at each revision. */
     private final TreeMap<Long, Integer> revisions = new TreeMap<>();
@@ -25,9 +21,8 @@ final class FollowerGroup {
     @Nullable
     ConsumerAck written;
 
-    FollowerGroup(ByteString prefix, Tenant tenant) {
+    FollowerGroup(ByteString prefix) {
         this.prefix = prefix;
-        this.tenant = tenant;
     }
 
     /** Adds a follower, or with -1 removes it. */

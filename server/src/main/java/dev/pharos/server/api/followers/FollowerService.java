@@ -4,13 +4,17 @@ import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.kvstore.auth.Principal.Origin;
 import dev.pharos.kvstore.auth.UserPermissions;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.server.cluster.peer.client.PeerClient;
+import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.FairBudget;
@@ -31,13 +35,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** The service {@code pharospb.Followers}. Thread-safe: the followers are guarded by this object's monitor. */
+/**
+ * The service {@code pharospb.Followers}. It writes the acknowledgements of each tenant under that tenant's name.
+ *
+ * <p>Thread-safe: the followers are guarded by this object's monitor.
+ */
 public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private static final int MAX_PREFIX_BYTES = 1024;
@@ -59,7 +68,17 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     /** Each search has a connection to every other member. */
     private static final int MAX_SEARCHES = 32;
 
+    /**
+     * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had a key
+     * of its own, each drain would cost a thousand writes.
+     */
+    private static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "followers");
+
     private final MemberContext member;
+    private final KvOperations kv;
+    private final LeaseOperations leases;
+    private final TenantQuotas quotas;
+    private final int maxOperations;
 
     private final WatchHub hub;
 
@@ -67,7 +86,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private final FairBudget memory;
 
-    private final FollowerAckWriter acks;
+    private final Map<Tenant, FollowerAckWriter> writers = new HashMap<>();
 
     private final Semaphore searches = new Semaphore(MAX_SEARCHES);
 
@@ -90,20 +109,24 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             WatchHub hub,
             PeerClient peers,
             FairBudget memory,
+            TenantQuotas quotas,
             int maxTxnOperations) {
         this.member = kv.member();
         this.hub = hub;
         this.peers = peers;
         this.memory = memory;
-        this.acks = new FollowerAckWriter(
-                kv.onBehalfOf(Caller.named(AuthState.ROOT), Tenant.SERVER),
-                leases,
-                Math.min(MAX_OPERATIONS, maxTxnOperations));
+        this.kv = kv;
+        this.leases = leases;
+        this.quotas = quotas;
+        this.maxOperations = Math.min(MAX_OPERATIONS, maxTxnOperations);
     }
 
     @Override
     public synchronized StreamObserver<FollowRequest> follow(StreamObserver<FollowResponse> call) {
-        Follower follower = new Follower((ServerCallStreamObserver<FollowResponse>) call, ChargedCall.currentAccount());
+        Follower follower = new Follower(
+                (ServerCallStreamObserver<FollowResponse>) call,
+                ChargedCall.currentAccount(),
+                ClientCredentials.currentPrincipal().origin());
         followers.add(follower);
         if (isStopping) {
             follower.end(EtcdError.STOPPED.toStatus());
@@ -120,9 +143,17 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                 wasAuthEnabled = auth.isEnabled();
                 List.copyOf(followers).forEach(follower -> follower.checkPermissions(auth));
             }
-            List.copyOf(followers).forEach(Follower::tick);
-            acks.tick();
+            Map<Tenant, Map<ByteString, Status>> rejections = new HashMap<>();
+            writers.forEach((tenant, writer) -> rejections.put(tenant, writer.takeRejections()));
+            List.copyOf(followers)
+                    .forEach(follower -> follower.tick(rejections.getOrDefault(follower.payer, Map.of())));
+            writers.values().forEach(FollowerAckWriter::tick);
+            writers.values().removeIf(FollowerAckWriter::isIdle);
         }
+    }
+
+    private Tenant payerFor(Tenant tenant) {
+        return tenant.kind() == Tenant.Kind.ADDRESS && !quotas.limits(tenant) ? UNLIMITED_ADDRESSES : tenant;
     }
 
     /** Ends all streams. The acknowledgements stay until the member's lease expires. */
@@ -160,6 +191,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         private final ServerCallStreamObserver<FollowResponse> call;
 
         private final Account callAccount;
+        private final Origin origin;
 
         private final Map<ByteString, Position> positions = new HashMap<>();
 
@@ -168,6 +200,9 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         /** Null until the first request. */
         private @Nullable Account account;
+
+        /** The tenant under whose name the acknowledgements are written; set by the first request. */
+        private Tenant payer = UNLIMITED_ADDRESSES;
 
         private long lease;
 
@@ -179,13 +214,23 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         private int ticksWithoutLease;
 
-        Follower(ServerCallStreamObserver<FollowResponse> call, Account callAccount) {
+        Follower(ServerCallStreamObserver<FollowResponse> call, Account callAccount, Origin origin) {
+            this.origin = origin;
             this.call = call;
             this.callAccount = callAccount;
             call.setOnCancelHandler(() -> {});
             call.disableAutoRequest();
             call.setOnReadyHandler(this::requestNext);
             requestNext();
+        }
+
+        /** The audit log names the address of the follower that came first. */
+        private FollowerAckWriter writer() {
+            return writers.computeIfAbsent(payer, tenant -> {
+                Caller caller = tenant.kind() == Tenant.Kind.USER ? Caller.named(tenant.name()) : Caller.ANONYMOUS;
+                Origin shared = new Origin(origin.call(), origin.address(), origin.certificate());
+                return new FollowerAckWriter(kv, leases, new Principal(caller, tenant, shared), maxOperations);
+            });
         }
 
         private void requestNext() {
@@ -212,13 +257,14 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     end(result);
                     remove();
                 }
-                acks.write();
+                writer().write();
             }
         }
 
         private Status apply(FollowRequest request) {
             lease = request.getLease();
             if (account == null) {
+                payer = payerFor(callAccount.tenant());
                 // All followers of a tenant count as one connection, so they leave room for its calls.
                 account = memory.open(callAccount.tenant(), FollowerService.this);
                 if (!account.tryCharge(FOLLOWER_BYTES)) {
@@ -249,17 +295,17 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         }
 
         /** Returns false if the tenant has no room for the position. */
-        private boolean move(Position reported, Account payer) {
+        private boolean move(Position reported, Account charged) {
             Position before = positions.get(reported.getPrefix());
             long bytes = POSITION_BYTES + 2L * reported.getPrefix().size();
             if (reported.getLeft()) {
                 if (before != null) {
-                    acks.move(callAccount.tenant(), positions.remove(before.getPrefix()), null);
-                    payer.release(bytes);
+                    writer().move(positions.remove(before.getPrefix()), null);
+                    charged.release(bytes);
                 }
                 return true;
             }
-            if (before == null && !payer.tryCharge(bytes)) {
+            if (before == null && !charged.tryCharge(bytes)) {
                 return false;
             }
             // A copy, because the reported one may keep unknown fields, or the buffer of the whole request.
@@ -271,7 +317,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     .setRevision(reported.getRevision())
                     .setHolding(reported.getHolding())
                     .build();
-            acks.move(callAccount.tenant(), positions.put(after.getPrefix(), after), after);
+            writer().move(positions.put(after.getPrefix(), after), after);
             return true;
         }
 
@@ -288,7 +334,19 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             }
         }
 
-        void tick() {
+        /** After a rejection, the client writes keys of its own, and logs why that fails. */
+        void tick(Map<ByteString, Status> rejections) {
+            Optional<Status> rejection = rejections.isEmpty()
+                    ? Optional.empty()
+                    : positions.keySet().stream()
+                            .filter(rejections::containsKey)
+                            .findAny()
+                            .map(rejections::get);
+            if (rejection.isPresent() || (account != null && !payer.equals(payerFor(callAccount.tenant())))) {
+                end(rejection.orElse(Status.ABORTED.withDescription("the quota of the address has changed")));
+                remove();
+                return;
+            }
             ticksWithoutStream += isOpen ? 0 : 1;
             ticksWithoutLease = account == null || member.applied().leases().exists(lease) ? 0 : ticksWithoutLease + 1;
             if (ticksWithoutStream > LINGER_TICKS || ticksWithoutLease >= TICKS_WITHOUT_LEASE) {
@@ -307,7 +365,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         private void remove() {
             followers.remove(this);
             byId.remove(id, this);
-            positions.values().forEach(position -> acks.move(callAccount.tenant(), position, null));
+            positions.values().forEach(position -> writer().move(position, null));
             positions.clear();
             if (account != null) {
                 account.close();
@@ -321,7 +379,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     isOpen = false;
                     call.onCompleted();
                     remove();
-                    acks.write();
+                    writer().write();
                 }
             }
         }

@@ -1,15 +1,18 @@
 package dev.pharos.server.api.grpc;
 
 import com.google.protobuf.Message;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
+import dev.pharos.kvstore.operations.CopyGuard;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.Http2Call;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.ChargedCall.Transport;
 import dev.pharos.wire.internal.budget.FairBudget;
@@ -27,7 +30,6 @@ import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.netty.util.internal.PlatformDependent;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +40,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes, audits and counts every request of every call, by the {@link AccessRules}, and charges the call's memory
- * to its tenant. It must be the last interceptor.
+ * Authorizes, audits and counts every request of every call, by the {@link Rpc} table, and charges the call's memory
+ * to its tenant. It must be the last interceptor. The writes that a call causes are limited, audited and counted by the
+ * {@link dev.pharos.kvstore.operations.WriteGate}.
  *
  * <p>A member may lag behind a login or a grant that the client has just made on another one. So before it refuses a
  * request, it catches up with the leader and checks once more.
@@ -47,8 +50,13 @@ import org.jspecify.annotations.Nullable;
 public final class AuthInterceptor implements ServerInterceptor {
     private static final int MAX_FREE_TOKEN_CHARS = 1024;
 
-    private static final Set<EtcdError> LAG_ERRORS =
-            Set.of(EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
+    private static final long NAME_COPIES = 3;
+
+    private static final Status EVICTED = Status.UNAVAILABLE.withDescription(
+            "the member is short of memory, and has ended calls of the tenant that holds the most");
+
+    private static final Set<EtcdError> LAG_ERRORS = Set.of(
+            EtcdError.INVALID_AUTH_TOKEN, EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY, EtcdError.USER_NOT_FOUND);
 
     /** A service that answers a refused request inside its stream, which stays open. */
     interface RefusalListener {
@@ -70,12 +78,12 @@ public final class AuthInterceptor implements ServerInterceptor {
      *
      * @param callMemory heap memory for open calls and what they hold
      */
-    public record Limits(int maxTxnOperations, FairBudget callMemory) {}
+    public record Limits(int maxTxnOperations, FairBudget callMemory, MemberMemoryPlan plan) {}
 
     /**
      * Creates the interceptor for these services.
      *
-     * @throws IllegalStateException if one of their methods has no access rule
+     * @throws IllegalArgumentException if one of their methods is not in the table
      */
     public AuthInterceptor(
             List<ServerServiceDefinition> services,
@@ -89,11 +97,11 @@ public final class AuthInterceptor implements ServerInterceptor {
         this.authenticator = authenticator;
         this.auditLog = auditLog.orElse(null);
         this.rules = new AccessRules(limits.maxTxnOperations());
-        this.budgets = new ChargedCall.Budgets(
-                limits.callMemory(), new FairBudget(PlatformDependent.maxDirectMemory() / 4), AuthorizedCall::sizeOf);
-        this.carrierBudgets = new ChargedCall.Budgets(
-                limits.callMemory(), new FairBudget(PlatformDependent.maxDirectMemory() / 8), budgets.responseBytes());
-        services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(rules::of));
+        this.budgets =
+                new ChargedCall.Budgets(limits.callMemory(), limits.plan().streamBuffers(), AuthorizedCall::sizeOf);
+        this.carrierBudgets =
+                new ChargedCall.Budgets(limits.callMemory(), limits.plan().multiplexBuffers(), budgets.responseBytes());
+        services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(Rpc::of));
     }
 
     @Override
@@ -102,10 +110,10 @@ public final class AuthInterceptor implements ServerInterceptor {
         MethodDescriptor<Q, A> method = call.getMethodDescriptor();
         ClientCredentials credentials = authenticator.credentialsOf(call.getAttributes(), headers);
         // The calls that a stream carries have their own records.
-        boolean isCarrier = isCarrier(method);
-        CallAudit audit = auditLog == null || isCarrier
-                ? null
-                : new CallAudit(auditLog, method.getFullMethodName(), credentials, member.auth());
+        Rpc rpc = Rpc.of(method);
+        boolean isCarrier = rpc == Rpc.MULTIPLEX;
+        Principal.Origin origin = credentials.originOf(method.getFullMethodName());
+        CallAudit audit = auditLog == null || isCarrier ? null : new CallAudit(auditLog, origin, member.auth());
         Http2Call http2 = Http2Call.current();
         EventExecutor loop =
                 Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE);
@@ -118,9 +126,9 @@ public final class AuthInterceptor implements ServerInterceptor {
         CallUsage usage = isCarrier
                 ? null
                 : new CallUsage(
-                        traffic, charged.account(), credentials.address(), method.getType() == MethodType.UNARY);
-        AuthorizedCall<Q, A> authorized =
-                new AuthorizedCall<>(charged, member, rules.of(method), credentials, audit, usage);
+                        traffic, rpc, charged.account(), origin.address(), method.getType() == MethodType.UNARY);
+        AuthorizedCall<Q, A> authorized = new AuthorizedCall<>(charged, member, rules, credentials, audit, usage);
+        charged.evictableBy(() -> authorized.end(EVICTED, new Metadata()));
         if (!charged.tryAdmit(headers) && !(tenant.isAnonymous() && isFree(authorized, http2))) {
             authorized.refuse(authorized.overdrawn());
             return new ServerCall.Listener<>() {};
@@ -128,7 +136,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         if (http2 != null) {
             http2.admit(tenant);
         }
-        Context context = charged.addTo(credentials.newContext());
+        Context context = charged.addTo(credentials.newContext(origin));
         Context previous = context.attach();
         try {
             return charged.listen(
@@ -139,10 +147,6 @@ public final class AuthInterceptor implements ServerInterceptor {
         } finally {
             context.detach(previous);
         }
-    }
-
-    private static boolean isCarrier(MethodDescriptor<?, ?> method) {
-        return method.getFullMethodName().equals(Multiplexing.METHOD);
     }
 
     /**
@@ -199,16 +203,22 @@ public final class AuthInterceptor implements ServerInterceptor {
                 identifyAgain();
                 // Refusing a batch would end the calls of earlier ones, so the stream charges for it, and declines its
                 // calls.
-                if (!isCarrier(call.getMethodDescriptor())
-                        && !call.charged().tryHoldRequest(FieldCount.heapBytes((Message) request))) {
+                if (call.rpc() != Rpc.MULTIPLEX && !call.charged().tryHoldRequest(retainedBytes(request))) {
                     call.refuse(call.overdrawn());
                     return;
                 }
                 Optional<RequestRejectedException> refusal = call.authorize(request);
-                if (refusal.isEmpty() || !mayBeDueToLag(refusal.get().error()) || !catchUp(request)) {
+                if (refusal.isEmpty() || !LAG_ERRORS.contains(refusal.get().error()) || !catchUp(request)) {
                     deliver(request, refusal);
                 }
             });
+        }
+
+        /** While a call waits for a lock or an election, its service keeps keys and ranges that repeat the name. */
+        private long retainedBytes(Q request) {
+            boolean keepsCopies = call.rpc().has(Rpc.Trait.WAITS) && call.rpc() != Rpc.WATCH;
+            Message message = (Message) request;
+            return FieldCount.heapBytes(message) + (keepsCopies ? NAME_COPIES * message.getSerializedSize() : 0);
         }
 
         /** A member that lagged behind a login may know the token by now. */
@@ -216,11 +226,6 @@ public final class AuthInterceptor implements ServerInterceptor {
             if (call.charged().account().tenant().isAnonymous()) {
                 call.charged().moveTo(call.credentials().tenant(member.auth()));
             }
-        }
-
-        private boolean mayBeDueToLag(EtcdError error) {
-            return LAG_ERRORS.contains(error)
-                    || (error == EtcdError.INVALID_AUTH_TOKEN && authenticator.hasTokensInLog());
         }
 
         /** Starts to wait for the second check. Returns false if there will be none. */
@@ -260,10 +265,8 @@ public final class AuthInterceptor implements ServerInterceptor {
             // The login may have been applied during the check, and quotas go by the tenant.
             identifyAgain();
             call.countRequest(request, refusal.isEmpty());
-            // The name of a copy's home helps more than advice about grants.
-            Optional<Status> ofCopy = refusal.isEmpty() || refusal.get().error() == EtcdError.PERMISSION_DENIED
-                    ? CopyGuard.check(request, member)
-                    : Optional.empty();
+            Optional<Status> ofCopy = refusal.filter(denied -> denied.error() == EtcdError.PERMISSION_DENIED)
+                    .flatMap(denied -> CopyGuard.explain(member, call.rpc(), request));
             if (ofCopy.isPresent()) {
                 call.end(ofCopy.get(), new Metadata());
             } else if (refusal.isEmpty()) {

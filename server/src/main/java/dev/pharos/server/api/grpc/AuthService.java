@@ -3,7 +3,7 @@ package dev.pharos.server.api.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.pharos.kvstore.auth.AuthState;
-import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.operations.AuthOperations;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.server.security.ClientCredentials;
@@ -126,7 +126,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         GrpcResponder.send(call, () -> {
             CompletionStage<ResponseHeader> changed = request.getPassword().isEmpty()
                     ? auth.change(
-                            ClientCredentials.current(), set.with(auth.passwordForLog(""), request.getHashedPassword()))
+                            ClientCredentials.currentPrincipal(),
+                            set.with(auth.passwordForLog(""), request.getHashedPassword()))
                     : setPassword(request, request.getPassword(), set);
             return changed.thenApply(header -> AuthUserChangePasswordResponse.newBuilder()
                     .setHeader(header)
@@ -140,10 +141,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     private CompletionStage<ResponseHeader> setPassword(Message request, String password, PasswordCommand command) {
         AuthOperations.requireSmall(request);
-        Caller caller = ClientCredentials.current();
+        Principal principal = ClientCredentials.currentPrincipal();
         return authenticator
                 .hash(ByteString.copyFromUtf8(password))
-                .thenCompose(hash -> auth.change(caller, command.with(auth.passwordForLog(password), hash)));
+                .thenCompose(hash -> auth.change(principal, command.with(auth.passwordForLog(password), hash)));
     }
 
     @Override
@@ -263,7 +264,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private <T> void change(
             InternalRaftRequest.Builder command, StreamObserver<T> call, Function<ResponseHeader, T> response) {
         GrpcResponder.send(
-                call, () -> auth.change(ClientCredentials.current(), command).thenApply(response));
+                call,
+                () -> auth.change(ClientCredentials.currentPrincipal(), command).thenApply(response));
     }
 
     private <T> void read(StreamObserver<T> call, BiFunction<AuthState, ResponseHeader, T> response) {

@@ -10,13 +10,12 @@ import dev.pharos.kvstore.auth.UserPermissions;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.operations.ResponseMemoryBudget;
-import dev.pharos.server.api.grpc.AccessRules.AccessRule;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.authpb.User;
-import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.pharos.wire.proto.etcdserverpb.PutResponse;
@@ -48,7 +47,8 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
 
     private final ChargedCall<Q, A> charged;
     private final MemberContext member;
-    private final AccessRule<Q> rule;
+    private final Rpc rpc;
+    private final AccessRules rules;
     private final ClientCredentials credentials;
     private final @Nullable CallAudit audit;
     private final @Nullable CallUsage usage;
@@ -67,14 +67,15 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     AuthorizedCall(
             ChargedCall<Q, A> call,
             MemberContext member,
-            AccessRule<Q> rule,
+            AccessRules rules,
             ClientCredentials credentials,
             @Nullable CallAudit audit,
             @Nullable CallUsage usage) {
         super(call);
         this.charged = call;
         this.member = member;
-        this.rule = rule;
+        this.rpc = Rpc.of(call.getMethodDescriptor());
+        this.rules = rules;
         this.credentials = credentials;
         this.audit = audit;
         this.usage = usage;
@@ -88,17 +89,17 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         try {
             recheck(state);
             if (state.isEnabled()) {
-                rule.check().accept(authorizer, request);
+                rules.check(rpc, request, authorizer);
             }
             isAllowed = true;
         } catch (RequestRejectedException refusal) {
             return Optional.of(refusal);
         } finally {
             if (audit != null) {
-                audit.onRequest(request, authorizer, isAllowed);
+                audit.onRequest(rpc, request, authorizer, isAllowed);
             }
         }
-        read = rule.isRead().test(request) ? request : null;
+        read = isRecheckedLater(request) ? request : null;
         if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
             watcher = authorizer.user();
             watcherPassword = passwordOfWatcher(state);
@@ -106,6 +107,20 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
             auditWatch(Status.OK);
         }
         return Optional.empty();
+    }
+
+    /**
+     * A read can still be rejected when its response is ready. A stream of events may outlive its token, so its service
+     * checks the user's permissions instead.
+     */
+    private boolean isRecheckedLater(Q request) {
+        boolean isEventStream =
+                rpc.has(Rpc.Trait.WAITS) && getMethodDescriptor().getType() != MethodType.UNARY;
+        return rpc.effect() != Rpc.Effect.UNLOGGED && !rpc.writes(request) && !isEventStream;
+    }
+
+    Rpc rpc() {
+        return rpc;
     }
 
     // States are immutable, and each change creates a new one.
@@ -116,7 +131,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
         }
         checked = state;
         if (read != null) {
-            rule.check().accept(new Authorizer(state, member.applied().leases(), credentials), read);
+            rules.check(rpc, read, new Authorizer(state, member.applied().leases(), credentials));
         }
         if (watched != null
                 && (!state.permissionsOf(watcher).readsAllOf(watched)
@@ -186,9 +201,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
             isServing = true;
             charged.retain();
         }
-        if (getMethodDescriptor()
-                .getFullMethodName()
-                .equals(AuthGrpc.getAuthenticateMethod().getFullMethodName())) {
+        if (rpc == Rpc.AUTHENTICATE) {
             // A whole fleet may log in at once. The authenticator has a limit of its own, and throttles failures.
             charged.moveTo(new Tenant(Tenant.Kind.ADDRESS, credentials.address()));
         }
@@ -202,7 +215,7 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
     }
 
     void refuse(RequestRejectedException refusal) {
-        StatusRuntimeException error = rule.toStatus().apply(refusal);
+        StatusRuntimeException error = AccessRules.toStatus(getMethodDescriptor(), refusal);
         end(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
     }
 

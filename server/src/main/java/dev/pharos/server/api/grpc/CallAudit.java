@@ -1,17 +1,24 @@
 package dev.pharos.server.api.grpc;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.auth.Authorizer;
+import dev.pharos.kvstore.auth.Principal;
+import dev.pharos.kvstore.v2store.V2Event;
+import dev.pharos.kvstore.v2store.V2Exception;
+import dev.pharos.kvstore.v2store.V2Path;
 import dev.pharos.server.observation.log.AuditLog;
-import dev.pharos.server.security.ClientCredentials;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
-import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
-import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.RequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.value.KeyRange;
@@ -25,10 +32,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the audit record of one call, and writes it when the call ends. Only the fields that are listed here are
- * recorded, so values, passwords and tokens can't get in. Thread-safe.
+ * Collects and writes the audit record of a gRPC request or of a write. Only the keys and the fields that are listed
+ * here are recorded, so values, passwords and tokens can't get in. Thread-safe.
  */
-final class CallAudit {
+final class CallAudit implements Rpc.Footprint {
     /** Written keys have no limit, so that a transaction can't hide them behind others. */
     private static final int MAX_KEYS = 256;
 
@@ -53,8 +60,7 @@ final class CallAudit {
             "version");
 
     private final AuditLog log;
-    private final String method;
-    private final ClientCredentials credentials;
+    private final Principal.Origin origin;
     private final Map<String, Object> arguments = new LinkedHashMap<>();
     private final Set<String> keys = new LinkedHashSet<>();
     private final boolean needsUser;
@@ -63,34 +69,81 @@ final class CallAudit {
     private int omittedKeys;
     private String user = "";
     private long revision;
+    private long v2Index;
     private boolean isEnded;
 
-    CallAudit(AuditLog log, String method, ClientCredentials credentials, AuthState auth) {
+    CallAudit(AuditLog log, Principal.Origin origin, AuthState auth) {
         this.needsUser = auth.isEnabled();
         this.log = log;
-        this.method = method;
-        this.credentials = credentials;
+        this.origin = origin;
     }
 
     /** @param authorizer has checked the request */
-    synchronized void onRequest(Object request, Authorizer authorizer, boolean allowed) {
+    synchronized void onRequest(Rpc rpc, Object request, Authorizer authorizer, boolean allowed) {
         clearRequest();
         isAllowed = allowed;
         hasUsedGrant = allowed && authorizer.hasUsedGrant();
         user = authorizer.user().isEmpty() ? user : authorizer.user();
+        rpc.visit(request, this);
         collect((Message) request);
     }
 
-    private void collect(Message request) {
-        if (field(request, "key") instanceof ByteString key) {
-            ByteString end = field(request, "range_end") instanceof ByteString given ? given : ByteString.EMPTY;
-            boolean isWrite = request instanceof PutRequest || request instanceof DeleteRangeRequest;
-            if (keys.isEmpty() || (isAllowed && (isWrite || keys.size() < MAX_KEYS))) {
-                keys.add(KeyRange.from(key, end).toShortString());
-            } else {
-                omittedKeys++;
+    /** @param needsGrant whether only a user with a permission or the role root can make the write */
+    synchronized void onWrite(String writer, MessageOrBuilder request, boolean needsGrant) {
+        isAllowed = true;
+        hasUsedGrant = needsGrant;
+        user = writer;
+        if (request instanceof RequestOrBuilder v2) {
+            ByteString key = new V2Path(v2.getPathBytes().toString(ISO_8859_1)).toKey();
+            writeKeys(KeyRange.from(key.isEmpty() ? ByteString.copyFromUtf8("/") : key, ByteString.EMPTY));
+            if (v2.getRecursive()) {
+                arguments.put("recursive", true);
             }
+            return;
         }
+        if (request instanceof InternalRaftRequestOrBuilder command) {
+            Rpc.visitCommand(command, this);
+        }
+        collect(request);
+    }
+
+    /** Records the outcome of a write. A client can repeat a rejected one at no cost, so those records are limited. */
+    synchronized void onWritten(@Nullable Object response, @Nullable Throwable failure) {
+        if (response != null) {
+            onResponse(response);
+        }
+        if (failure instanceof V2Exception rejected) {
+            v2Index = rejected.index();
+            write("HTTP " + rejected.code().httpStatus(), "");
+            return;
+        }
+        Status status = failure == null
+                ? Status.OK
+                : GrpcResponder.toStatusException(failure).getStatus();
+        hasUsedGrant &=
+                status.getCode() != Status.Code.RESOURCE_EXHAUSTED && status.getCode() != Status.Code.PERMISSION_DENIED;
+        write(status);
+    }
+
+    @Override
+    public void readKeys(KeyRange range) {
+        addKeys(range, false);
+    }
+
+    @Override
+    public void writeKeys(KeyRange range) {
+        addKeys(range, true);
+    }
+
+    private synchronized void addKeys(KeyRange range, boolean isWritten) {
+        if (keys.isEmpty() || (isAllowed && (isWritten || keys.size() < MAX_KEYS))) {
+            keys.add(range.toShortString());
+        } else if (!keys.contains(range.toShortString())) {
+            omittedKeys++;
+        }
+    }
+
+    private void collect(MessageOrBuilder request) {
         for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
             // The first constant of an enum, such as READ, means something although protobuf treats it as not set.
             if (!field.isRepeated()
@@ -124,6 +177,10 @@ final class CallAudit {
     synchronized void onResponse(Object response) {
         if (response instanceof EncodedMessage encoded) {
             revision = encoded.revision();
+        } else if (response instanceof V2Event event) {
+            v2Index = event.index();
+        } else if (response instanceof ResponseHeader header) {
+            revision = header.getRevision();
         } else if (response instanceof Message message && field(message, "header") instanceof ResponseHeader header) {
             revision = header.getRevision();
         }
@@ -136,26 +193,31 @@ final class CallAudit {
         }
     }
 
+    /** Records the end of a call, unless it has the records of its writes. */
     synchronized void onEnd(Status status) {
-        if (!isEnded) {
+        if (!isEnded && !origin.hasWritten()) {
             isEnded = true;
             write(status);
         }
     }
 
     /** Writes a record of the latest request. */
-    synchronized void write(Status status) {
+    void write(Status status) {
+        write(status.getCode().name(), Objects.requireNonNullElse(status.getDescription(), ""));
+    }
+
+    private synchronized void write(String result, String error) {
         Map<String, Object> record = new LinkedHashMap<>();
         record.put("user", user);
-        record.put("certificate", credentials.commonName());
-        record.put("address", credentials.address());
-        record.put("call", method);
+        record.put("certificate", origin.certificate());
+        record.put("address", origin.address());
+        record.put("call", origin.call());
         record.put("keys", keys);
         record.put("omitted-keys", (long) omittedKeys);
         record.put("details", arguments);
         record.put("revision", revision);
-        record.put("result", status.getCode().name());
-        String error = Objects.requireNonNullElse(status.getDescription(), "");
+        record.put("index", v2Index);
+        record.put("result", result);
         record.put("error", error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS)));
         record.values().removeAll(List.of("", 0L, Set.of(), Map.of()));
         if (needsUser && !hasUsedGrant) {

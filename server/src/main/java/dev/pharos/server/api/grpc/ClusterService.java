@@ -33,17 +33,20 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
         Kind kind = request.getIsLearner() ? Kind.LEARNER : Kind.VOTER;
-        GrpcResponder.send(call, () -> cluster.add(request.getPeerURLsList(), kind));
+        GrpcResponder.send(
+                call, () -> cluster.add(ClientCredentials.currentPrincipal(), request.getPeerURLsList(), kind));
     }
 
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> call) {
-        GrpcResponder.send(call, () -> cluster.remove(request.getID()));
+        GrpcResponder.send(call, () -> cluster.remove(ClientCredentials.currentPrincipal(), request.getID()));
     }
 
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> call) {
-        GrpcResponder.send(call, () -> cluster.update(request.getID(), request.getPeerURLsList()));
+        GrpcResponder.send(
+                call,
+                () -> cluster.update(ClientCredentials.currentPrincipal(), request.getID(), request.getPeerURLsList()));
     }
 
     @Override
@@ -51,6 +54,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         GrpcResponder.send(
                 call,
                 () -> cluster.promote(
-                        request.getID(), ClientCredentials.current().token()));
+                        ClientCredentials.currentPrincipal(),
+                        request.getID(),
+                        ClientCredentials.current().token()));
     }
 }

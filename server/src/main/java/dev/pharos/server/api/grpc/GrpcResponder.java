@@ -69,8 +69,7 @@ final class GrpcResponder {
      * the first request of the call returns, because gRPC accepts the handlers only until then.
      */
     static MemoryReservation trackMemory(ResponseMemoryBudget budget, StreamObserver<?> call) {
-        MemoryReservation reservation =
-                budget.reserve(ChargedCall.currentAccount().tenant());
+        MemoryReservation reservation = budget.reserve(ChargedCall.currentAccount());
         ServerCallStreamObserver<?> server = (ServerCallStreamObserver<?>) call;
         server.setOnCloseHandler(reservation::responseSent);
         server.setOnCancelHandler(reservation::responseSent);

@@ -5,7 +5,6 @@ import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.validation.TxnValidator;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import dev.pharos.wire.proto.etcdserverpb.CompactionResponse;
 import dev.pharos.wire.proto.etcdserverpb.DeleteRangeRequest;
@@ -60,28 +59,37 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> call) {
-        GrpcResponder.send(call, () -> ofCaller().put(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(
+                call,
+                () -> kv.put(
+                        ClientCredentials.currentPrincipal(),
+                        request,
+                        GrpcResponder.trackMemory(kv.responseMemory(), call)));
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
         GrpcResponder.send(
-                call, () -> ofCaller().deleteRange(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
+                call,
+                () -> kv.deleteRange(
+                        ClientCredentials.currentPrincipal(),
+                        request,
+                        GrpcResponder.trackMemory(kv.responseMemory(), call)));
     }
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
-        GrpcResponder.send(call, () -> ofCaller().txn(request, GrpcResponder.trackMemory(kv.responseMemory(), call)));
+        GrpcResponder.send(
+                call,
+                () -> kv.txn(
+                        ClientCredentials.currentPrincipal(),
+                        request,
+                        GrpcResponder.trackMemory(kv.responseMemory(), call)));
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
-        GrpcResponder.send(call, () -> kv.compact(request));
-    }
-
-    private KvOperations ofCaller() {
-        return kv.onBehalfOf(
-                ClientCredentials.current(), ChargedCall.currentAccount().tenant());
+        GrpcResponder.send(call, () -> kv.compact(ClientCredentials.currentPrincipal(), request));
     }
 
     /** Parses all transactions that {@link TxnValidator} accepts, and rejects deeper ones with the same error. */

@@ -1,8 +1,7 @@
 package dev.pharos.server.api.grpc;
 
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.Multiplexing;
-import dev.pharos.wire.proto.etcdserverpb.WatchGrpc;
+import dev.pharos.wire.internal.Rpc;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -17,7 +16,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * streams are excluded: the watch hub ends them itself, and they send too many messages for one more wrapper.
  */
 public final class LeaderRequiredInterceptor implements ServerInterceptor {
-    private static final String WATCH = WatchGrpc.getWatchMethod().getFullMethodName();
 
     private final Set<TerminableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
 
@@ -30,8 +28,8 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
     }
 
     private static boolean lastsLong(MethodDescriptor<?, ?> method) {
-        String name = method.getFullMethodName();
-        return method.getType().serverSendsOneMessage() ? name.equals(Multiplexing.AWAIT_TURN) : !name.equals(WATCH);
+        Rpc rpc = Rpc.of(method);
+        return method.getType().serverSendsOneMessage() ? rpc.isWaitingRead() : rpc != Rpc.WATCH;
     }
 
     private <Q, A> ServerCall.Listener<Q> track(

@@ -1,12 +1,11 @@
 package dev.pharos.server.api.grpc;
 
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -14,11 +13,6 @@ import java.util.function.BooleanSupplier;
  * whether they are serializable.
  */
 public final class LearnerInterceptor implements ServerInterceptor {
-    private static final Set<String> SERVED = Set.of(
-            "etcdserverpb.KV/Range",
-            "etcdserverpb.Maintenance/Status",
-            "etcdserverpb.Maintenance/Snapshot",
-            Multiplexing.METHOD);
 
     private final BooleanSupplier isLearner;
 
@@ -29,8 +23,8 @@ public final class LearnerInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        boolean isServed = !isLearner.getAsBoolean()
-                || SERVED.contains(call.getMethodDescriptor().getFullMethodName());
+        boolean isServed =
+                !isLearner.getAsBoolean() || Rpc.of(call.getMethodDescriptor()).has(Rpc.Trait.ON_LEARNER);
         if (isServed) {
             return next.startCall(call, headers);
         }

@@ -2,8 +2,6 @@ package dev.pharos.server.api.grpc;
 
 import dev.pharos.kvstore.operations.LeaseOperations;
 import dev.pharos.server.security.ClientCredentials;
-import dev.pharos.wire.internal.budget.ChargedCall;
-import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
@@ -35,16 +33,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
-        GrpcResponder.send(call, () -> leases.grant(ClientCredentials.current(), tenant(), request));
+        GrpcResponder.send(call, () -> leases.grant(ClientCredentials.currentPrincipal(), request));
     }
 
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> call) {
-        GrpcResponder.send(call, () -> leases.revoke(ClientCredentials.current(), tenant(), request));
-    }
-
-    private static Tenant tenant() {
-        return ChargedCall.currentAccount().tenant();
+        GrpcResponder.send(call, () -> leases.revoke(ClientCredentials.currentPrincipal(), request));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pharos.server.api.grpc;
 
 import dev.pharos.kvstore.operations.DowngradeOperations;
 import dev.pharos.kvstore.operations.MaintenanceOperations;
+import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmResponse;
 import dev.pharos.wire.proto.etcdserverpb.DefragmentRequest;
@@ -37,7 +38,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
-        GrpcResponder.send(call, () -> maintenance.alarm(request));
+        GrpcResponder.send(call, () -> maintenance.alarm(ClientCredentials.currentPrincipal(), request));
     }
 
     @Override
@@ -72,6 +73,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> call) {
-        GrpcResponder.send(call, () -> downgrades.run(request));
+        GrpcResponder.send(call, () -> downgrades.run(ClientCredentials.currentPrincipal(), request));
     }
 }

@@ -4,7 +4,6 @@ import dev.pharos.kvstore.operations.KvOperations;
 import dev.pharos.kvstore.operations.QueueClaims;
 import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.ClaimResponse;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
@@ -41,9 +40,8 @@ public final class QueueService extends QueuesGrpc.QueuesImplBase {
             return;
         }
         CompletableFuture<ClaimResponse> response = claims.claim(
-                kv.onBehalfOf(
-                        ClientCredentials.current(),
-                        ChargedCall.currentAccount().tenant()),
+                kv,
+                ClientCredentials.currentPrincipal(),
                 request,
                 Objects.requireNonNullElse(ThreadExecutorMap.currentExecutor(), GlobalEventExecutor.INSTANCE));
         GrpcResponder.send(call, () -> response);

@@ -2,11 +2,11 @@ package dev.pharos.server.api.v2;
 
 import dev.pharos.kvstore.operations.ClusterOperations;
 import dev.pharos.kvstore.operations.V2Operations;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import dev.pharos.server.network.http.CompleteHttpResponse;
 import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpServerExchange;
 import dev.pharos.server.network.http.RequestHandler;
-import dev.pharos.server.network.limits.ReceiveBudget;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.internal.budget.FairExecutor;
@@ -26,7 +26,6 @@ public final class V2Api implements RequestHandler, AutoCloseable {
      * The parts of the member that the API uses.
      *
      * @param readers the threads that list directories
-     * @param responseBytes the memory for responses that clients haven't read yet
      */
     public record Context(
             V2Operations keys,
@@ -36,7 +35,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
             Optional<AuditLog> auditLog,
             FairExecutor readers,
             int maxRequestBytes,
-            long responseBytes) {}
+            MemberMemoryPlan memory) {}
 
     /** Handles a request when its body has arrived. May throw whatever {@link V2Call#fail} can report. */
     @FunctionalInterface
@@ -61,7 +60,8 @@ public final class V2Api implements RequestHandler, AutoCloseable {
     public V2Api(Context context) {
         V2UserStore users = new V2UserStore(context.keys());
         V2MembersHandler members = new V2MembersHandler(context.keys().member(), context.cluster());
-        this.keys = new V2KeysHandler(context.keys(), context.readers(), context.responseBytes());
+        this.keys = new V2KeysHandler(
+                context.keys(), context.readers(), context.memory().v2Requests());
         this.auth = new V2AuthHandler(users, context.authenticator());
         V2StatsHandler stats = new V2StatsHandler(context.keys(), context.peers(), this::watchCount);
         int maxFormBytes =
@@ -75,7 +75,7 @@ public final class V2Api implements RequestHandler, AutoCloseable {
         this.shared = new V2Call.Shared(
                 new V2Authorizer(context.keys(), users, context.authenticator()),
                 context.auditLog(),
-                new ReceiveBudget(context.responseBytes()),
+                context.memory().v2Responses(),
                 Long.toHexString(
                         context.keys().member().applied().headerFactory().clusterId()));
     }

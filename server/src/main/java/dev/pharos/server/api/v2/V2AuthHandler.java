@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.server.api.v2.V2UserStore.Permissions;
 import dev.pharos.server.api.v2.V2UserStore.Role;
 import dev.pharos.server.api.v2.V2UserStore.User;
@@ -52,17 +53,18 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
             return;
         }
         call.login().requireRoot();
-        call.await(CompletableFuture.supplyAsync(() -> execute(call, path, body), thread), call::respond);
+        Principal principal = call.principal();
+        call.await(CompletableFuture.supplyAsync(() -> execute(call, principal, path, body), thread), call::respond);
     }
 
-    private CompleteHttpResponse execute(V2Call call, List<String> path, byte[] body) {
+    private CompleteHttpResponse execute(V2Call call, Principal principal, List<String> path, byte[] body) {
         String method = call.head().method();
         if (!method.equals("GET")) {
             store.catchUp();
             call.login().requireRoot();
         }
         if (path.equals(List.of("enable"))) {
-            return method.equals("PUT") ? enable() : disable();
+            return method.equals("PUT") ? enable(principal) : disable(principal);
         }
         if (path.isEmpty() || !Set.of("users", "roles").contains(path.get(0))) {
             return CompleteHttpResponse.notFound();
@@ -82,24 +84,26 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
             case "GET" ->
                 json(200, isForUsers ? getUser(name) : requireRole(name).toJson());
             case "PUT" ->
-                isForUsers ? putUser(name, V2JsonFields.parse(body)) : putRole(name, V2JsonFields.parse(body));
-            default -> isForUsers ? deleteUser(name) : deleteRole(name);
+                isForUsers
+                        ? putUser(principal, name, V2JsonFields.parse(body))
+                        : putRole(principal, name, V2JsonFields.parse(body));
+            default -> isForUsers ? deleteUser(principal, name) : deleteRole(principal, name);
         };
     }
 
-    private CompleteHttpResponse enable() {
+    private CompleteHttpResponse enable(Principal principal) {
         rejectIf(store.isEnabled(), 409, "already enabled");
         rejectIf(store.findUser(V2UserStore.ROOT).isEmpty(), 409, "No root user available, please create one");
         if (store.findRole(V2UserStore.GUEST).isEmpty()) {
-            store.create(new Role(V2UserStore.GUEST, V2UserStore.EVERYTHING));
+            store.create(principal, new Role(V2UserStore.GUEST, V2UserStore.EVERYTHING));
         }
-        store.setEnabled(true);
+        store.setEnabled(principal, true);
         return done();
     }
 
-    private CompleteHttpResponse disable() {
+    private CompleteHttpResponse disable(Principal principal) {
         rejectIf(!store.isEnabled(), 409, "already disabled");
-        store.setEnabled(false);
+        store.setEnabled(principal, false);
         return done();
     }
 
@@ -137,7 +141,7 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         return json;
     }
 
-    private CompleteHttpResponse putUser(String name, V2JsonFields request) {
+    private CompleteHttpResponse putUser(Principal principal, String name, V2JsonFields request) {
         if (!request.text("user").equals(name)) {
             throw new V2HttpException(400, "User JSON name does not match the name in the URL");
         }
@@ -149,13 +153,13 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         }
         boolean exists = store.findUser(name).isPresent();
         if (changesRoles || (exists && !hasRoles)) {
-            Optional<User> changed = store.updateUser(name, old -> changed(old, request));
+            Optional<User> changed = store.updateUser(principal, name, old -> changed(old, request));
             return json(200, changed.orElseThrow(() -> missing("User", name)).toJson());
         }
         rejectIf(request.text("password").isEmpty(), 400, "Cannot create user " + name + " with an empty password");
         rejectIf(exists, 409, "User " + name + " already exists.");
         User user = new User(name, hash(request.text("password")), request.textsOrNull("roles")).withImpliedRoles();
-        store.create(user);
+        store.create(principal, user);
         // etcd answers with 200 if the new user has roles.
         return json(hasRoles ? 200 : 201, user.toJson());
     }
@@ -182,12 +186,12 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
                 .toStringUtf8();
     }
 
-    private CompleteHttpResponse deleteUser(String name) {
+    private CompleteHttpResponse deleteUser(Principal principal, String name) {
         rejectIf(
                 store.isEnabled() && name.equals(V2UserStore.ROOT),
                 403,
                 "Cannot delete root user while auth is enabled.");
-        rejectIf(!store.deleteUser(name), 404, "User " + name + " does not exist");
+        rejectIf(!store.deleteUser(principal, name), 404, "User " + name + " does not exist");
         return done();
     }
 
@@ -201,7 +205,7 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         return store.findRole(name).orElseThrow(() -> missing("Role", name));
     }
 
-    private CompleteHttpResponse putRole(String name, V2JsonFields request) {
+    private CompleteHttpResponse putRole(Principal principal, String name, V2JsonFields request) {
         if (!request.text("role").equals(name)) {
             throw new V2HttpException(400, "Role JSON name does not match the name in the URL");
         }
@@ -214,11 +218,11 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         }
         rejectRoot(name);
         if (isUpdate) {
-            Optional<Role> changed = store.updateRole(name, old -> changed(old, grant, revoke));
+            Optional<Role> changed = store.updateRole(principal, name, old -> changed(old, grant, revoke));
             return json(200, changed.orElseThrow(() -> missing("Role", name)).toJson());
         }
         rejectIf(store.findRole(name).isPresent(), 409, "Role " + name + " already exists.");
-        store.create(given);
+        store.create(principal, given);
         return json(201, given.toJson());
     }
 
@@ -239,9 +243,9 @@ final class V2AuthHandler implements V2Api.Handler, AutoCloseable {
         return List.copyOf(patterns);
     }
 
-    private CompleteHttpResponse deleteRole(String name) {
+    private CompleteHttpResponse deleteRole(Principal principal, String name) {
         rejectRoot(name);
-        rejectIf(!store.deleteRole(name), 404, "Role " + name + " doesn't exist.");
+        rejectIf(!store.deleteRole(principal, name), 404, "Role " + name + " doesn't exist.");
         return done();
     }
 

@@ -3,6 +3,8 @@ package dev.pharos.server.api.v2;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Exception.Code;
@@ -22,6 +24,7 @@ import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.value.KeyRange;
+import io.grpc.StatusRuntimeException;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Arrays;
@@ -62,6 +65,7 @@ final class V2Call extends BodyAggregator {
     private Runnable onDisconnect = () -> {};
     private boolean isDisconnected;
     private long index;
+    private Principal.@Nullable Origin origin;
     private @Nullable ByteString key;
     private boolean isRecursive;
 
@@ -153,6 +157,17 @@ final class V2Call extends BodyAggregator {
 
     Tenant tenant() {
         return Tenant.of(login == null ? "" : login.user(), exchange.remoteAddress());
+    }
+
+    /** Returns the principal for the writes of this request. Call it on the event loop. */
+    Principal principal() {
+        if (origin == null) {
+            origin = new Principal.Origin(
+                    head().method() + " " + route.path(),
+                    Authenticator.addressText(exchange.remoteAddress()),
+                    login().commonName());
+        }
+        return new Principal(Caller.named(login().user()), tenant(), origin);
     }
 
     /** Runs a step, and responds with the error if it throws. */
@@ -249,6 +264,8 @@ final class V2Call extends BodyAggregator {
         } else if (failure instanceof RequestRejectedException rejected) {
             Code code = rejected.error() == EtcdError.REQUEST_TOO_LARGE ? Code.INVALID_FORM : Code.RAFT_INTERNAL;
             fail(code, rejected.error().message(), rejected.advice());
+        } else if (failure instanceof StatusRuntimeException quota) {
+            fail(Code.RAFT_INTERNAL, String.valueOf(quota.getStatus().getDescription()), "");
         } else if (failure instanceof RejectedExecutionException) {
             fail(Code.RAFT_INTERNAL, EtcdError.TOO_MANY_REQUESTS.message(), "");
         } else {
@@ -286,8 +303,11 @@ final class V2Call extends BodyAggregator {
         respond(status, json.toString());
     }
 
-    /** The parameters are left out, because they contain values. */
+    /** The parameters are left out, because they contain values. Writes have their records from the gate. */
     private void audit(int status) {
+        if (origin != null && origin.hasWritten()) {
+            return;
+        }
         shared.auditLog().ifPresent(log -> {
             String user = login == null ? "" : login.user();
             ByteString subject = key != null

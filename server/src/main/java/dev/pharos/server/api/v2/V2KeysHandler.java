@@ -55,9 +55,9 @@ final class V2KeysHandler implements V2Api.Handler {
     /** All watchers of a key ask for the same event at about the same time. */
     private volatile @Nullable SharedEncoding lastEncoded;
 
-    /** @param memoryBytes for writes that wait to be applied, and events that wait to be encoded */
-    V2KeysHandler(V2Operations operations, FairExecutor readers, long memoryBytes) {
-        this.memory = new FairBudget(memoryBytes);
+    /** @param memory for writes that wait to be applied, and events that wait to be encoded */
+    V2KeysHandler(V2Operations operations, FairExecutor readers, FairBudget memory) {
+        this.memory = memory;
         this.operations = operations;
         this.readers = readers;
     }
@@ -90,7 +90,7 @@ final class V2KeysHandler implements V2Api.Handler {
         boolean omitsNodes = request.omitsNodes();
         CompletableFuture<Supplier<EncodedEvent>> response = CompletableFuture.completedFuture(
                         request.fields().toBuilder())
-                .thenCompose(operations::write)
+                .thenCompose(fields -> operations.write(call.principal(), fields))
                 .whenComplete((event, failure) -> account.close())
                 .thenCompose(event -> prepareResponse(event, omitsNodes, call));
         call.await(response, encoding -> {

@@ -2,6 +2,7 @@ package dev.pharos.server.api.v2;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.model.RequestRejectedException;
@@ -44,8 +45,8 @@ final class V2MembersHandler implements V2Api.Handler {
         } else {
             long id = parseId(name);
             CompletionStage<?> changed = call.head().method().equals("PUT")
-                    ? change(name, () -> cluster.update(id, peerUrls(call, body)))
-                    : change(name, () -> remove(id));
+                    ? change(name, () -> cluster.update(call.principal(), id, peerUrls(call, body)))
+                    : change(name, () -> remove(call.principal(), id));
             call.await(changed, done -> call.respond(CompleteHttpResponse.empty(204)));
         }
     }
@@ -74,16 +75,16 @@ final class V2MembersHandler implements V2Api.Handler {
 
     private void add(V2Call call, List<String> peerUrls) {
         call.await(
-                change("", () -> cluster.add(peerUrls, ClusterMember.Kind.VOTER)),
+                change("", () -> cluster.add(call.principal(), peerUrls, ClusterMember.Kind.VOTER)),
                 added -> call.respond(
                         201, json(ClusterMember.voter(added.getMember().getID(), peerUrls))));
     }
 
-    private CompletionStage<?> remove(long id) {
+    private CompletionStage<?> remove(Principal principal, long id) {
         if (state().removed().contains(id)) {
             throw new V2HttpException(410, "Member permanently removed: " + Long.toHexString(id));
         }
-        return cluster.remove(id);
+        return cluster.remove(principal, id);
     }
 
     /** Starts a change, and gives its errors the statuses of the v2 API. */

@@ -3,6 +3,7 @@ package dev.pharos.server.api.v2;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.Principal;
 import dev.pharos.kvstore.operations.V2Operations;
 import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Listing;
@@ -170,27 +171,27 @@ final class V2UserStore {
         return new V2HttpException(500, "auth: there are too many users or roles for one list; read them by name");
     }
 
-    void create(User user) {
-        put(USERS.resolve(user.name()), stored(user), Optional.empty());
+    void create(Principal principal, User user) {
+        put(principal, USERS.resolve(user.name()), stored(user), Optional.empty());
     }
 
-    void create(Role role) {
-        put(ROLES.resolve(role.name()), role.toJson().toString(), Optional.empty());
+    void create(Principal principal, Role role) {
+        put(principal, ROLES.resolve(role.name()), role.toJson().toString(), Optional.empty());
     }
 
     /** Returns the changed user; empty if there is no such user. */
-    Optional<User> updateUser(String name, UnaryOperator<User> change) {
+    Optional<User> updateUser(Principal principal, String name, UnaryOperator<User> change) {
         return find(USERS, name).map(old -> {
             User changed = change.apply(user(old));
-            put(old.path(), stored(changed), Optional.of(old));
+            put(principal, old.path(), stored(changed), Optional.of(old));
             return changed;
         });
     }
 
-    Optional<Role> updateRole(String name, UnaryOperator<Role> change) {
+    Optional<Role> updateRole(Principal principal, String name, UnaryOperator<Role> change) {
         return find(ROLES, name).map(old -> {
             Role changed = change.apply(role(old));
-            put(old.path(), changed.toJson().toString(), Optional.of(old));
+            put(principal, old.path(), changed.toJson().toString(), Optional.of(old));
             return changed;
         });
     }
@@ -202,44 +203,44 @@ final class V2UserStore {
     }
 
     /** Returns whether the user existed. */
-    boolean deleteUser(String name) {
-        return delete(USERS.resolve(name));
+    boolean deleteUser(Principal principal, String name) {
+        return delete(principal, USERS.resolve(name));
     }
 
-    boolean deleteRole(String name) {
-        return delete(ROLES.resolve(name));
+    boolean deleteRole(Principal principal, String name) {
+        return delete(principal, ROLES.resolve(name));
     }
 
-    private boolean delete(V2Path path) {
-        createDirectories();
-        return write(request("DELETE", path));
+    private boolean delete(Principal principal, V2Path path) {
+        createDirectories(principal);
+        return write(principal, request("DELETE", path));
     }
 
-    void setEnabled(boolean isEnabled) {
-        put(ENABLED, Boolean.toString(isEnabled), operations.store().find(ENABLED));
+    void setEnabled(Principal principal, boolean isEnabled) {
+        put(principal, ENABLED, Boolean.toString(isEnabled), operations.store().find(ENABLED));
     }
 
     /** Writes a value unless another request has changed it since it was read. */
-    private void put(V2Path path, String value, Optional<V2Node> old) {
+    private void put(Principal principal, V2Path path, String value, Optional<V2Node> old) {
         if (value.length() > MAX_VALUE_BYTES) {
             throw new V2HttpException(400, "auth: a user or a role may have " + MAX_VALUE_BYTES + " bytes at most");
         }
-        createDirectories();
+        createDirectories(principal);
         Request.Builder request = request("PUT", path).setVal(value).setPrevExist(old.isPresent());
         old.ifPresent(node -> request.setPrevIndex(node.modifiedIndex()));
-        if (!write(request)) {
+        if (!write(principal, request)) {
             throw new V2HttpException(
                     409, "auth: another request has changed " + path.name() + " meanwhile; try again");
         }
     }
 
     /** Creates what etcd creates before its first change. */
-    private void createDirectories() {
+    private void createDirectories(Principal principal) {
         if (operations.store().find(ENABLED).isEmpty()) {
             for (V2Path directory : List.of(V2Path.AUTH, USERS, ROLES)) {
-                write(request("PUT", directory).setDir(true).setPrevExist(false));
+                write(principal, request("PUT", directory).setDir(true).setPrevExist(false));
             }
-            write(request("PUT", ENABLED).setVal("false").setPrevExist(false));
+            write(principal, request("PUT", ENABLED).setVal("false").setPrevExist(false));
         }
     }
 
@@ -248,9 +249,9 @@ final class V2UserStore {
     }
 
     /** Returns false if the tree has rejected the request. */
-    private boolean write(Request.Builder request) {
+    private boolean write(Principal principal, Request.Builder request) {
         try {
-            operations.write(request).join();
+            operations.write(principal, request).join();
             return true;
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof V2Exception) {

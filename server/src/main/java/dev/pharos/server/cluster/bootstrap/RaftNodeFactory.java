@@ -17,7 +17,7 @@ import dev.pharos.raft.transport.Transport;
 import dev.pharos.server.config.RaftTiming;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.resources.ComponentOptions;
-import dev.pharos.server.config.resources.MemoryBudget;
+import dev.pharos.server.config.resources.MemberMemoryPlan;
 import java.util.List;
 
 /** Configures the Raft node from the server's options. */
@@ -43,9 +43,10 @@ public final class RaftNodeFactory {
             MemberStorage storage,
             KvStateMachine machine,
             Transport network,
-            ServerOptions options) {
+            ComponentOptions components) {
+        ServerOptions options = components.options();
         RaftTiming timing = options.raft();
-        MemoryBudget memory = MemoryBudget.ofThisProcess();
+        MemberMemoryPlan memory = components.memory();
         long self = bootstrap.identity().memberId();
         RaftNodeBuilder<AppliedResult> builder = RaftNode.builder(self, machine, storage, network)
                 .clusterId(bootstrap.identity().clusterId())
@@ -77,7 +78,7 @@ public final class RaftNodeFactory {
         return new Timing(timing.electionTicks(), HEARTBEAT_TICKS, timing.preVote() ? PreVote.ON : PreVote.OFF);
     }
 
-    private static NodeOptions bounds(RaftTiming timing, MemoryBudget memory) {
+    private static NodeOptions bounds(RaftTiming timing, MemberMemoryPlan memory) {
         long timeoutTicks = ComponentOptions.requestTimeoutMillis(timing)
                 / timing.heartbeat().toMillis();
         return new NodeOptions(

@@ -1,11 +1,11 @@
 package dev.pharos.server.cluster.leader;
 
 import dev.pharos.kvstore.operations.KvOperations;
+import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.proposal.AutoCompactor;
 import dev.pharos.server.config.CompactionOptions.Retention;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.proto.etcdserverpb.CompactionRequest;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
 /** Compacts the store periodically while this member leads (auto-compaction). Owned by the timer thread. */
 public final class AutoCompactionTask {
     private final AutoCompactor compactor;
-    private final KvOperations kv;
+    private final MemberContext member;
     private final ScheduledExecutorService timer;
     private final ServerLog log;
 
     private AutoCompactionTask(
-            AutoCompactor compactor, KvOperations kv, ScheduledExecutorService timer, ServerLog log) {
+            AutoCompactor compactor, MemberContext member, ScheduledExecutorService timer, ServerLog log) {
         this.compactor = compactor;
-        this.kv = kv;
+        this.member = member;
         this.timer = timer;
         this.log = log;
     }
 
-    public static void start(Retention retention, KvOperations kv, ScheduledExecutorService timer, ServerLog log) {
+    public static void start(Retention retention, MemberContext member, ScheduledExecutorService timer, ServerLog log) {
         compactorFor(retention).ifPresent(compactor -> {
-            AutoCompactionTask task = new AutoCompactionTask(compactor, kv, timer, log);
+            AutoCompactionTask task = new AutoCompactionTask(compactor, member, timer, log);
             long intervalMillis = compactor.intervalMillis();
             Future<?> unused =
                     timer.scheduleAtFixedRate(task::check, intervalMillis, intervalMillis, TimeUnit.MILLISECONDS);
@@ -57,16 +57,17 @@ public final class AutoCompactionTask {
 
     private void checkNow() {
         long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        if (kv.member().isLeader()) {
-            compactor.due(now, kv.view().revision()).ifPresent(this::compact);
+        if (member.isLeader()) {
+            compactor.due(now, member.store().revision()).ifPresent(this::compact);
         } else {
-            compactor.observe(now, kv.view().revision());
+            compactor.observe(now, member.store().revision());
         }
     }
 
     private void compact(long revision) {
         log.info("starting auto compaction").with("revision", revision).write();
-        kv.compact(CompactionRequest.newBuilder().setRevision(revision).build())
+        Future<?> unused = member.ownWrites()
+                .compact(revision)
                 .whenComplete((done, failure) -> timer.execute(() -> onCompacted(revision, failure)));
     }
 

@@ -115,7 +115,7 @@ public final class ClusterVersionMonitor {
             decided.downgradeObstacle().ifPresent(this::logObstacle);
             Optional<String> version = decided.nextVersion();
             return version.isPresent()
-                    ? new ClusterInfoProposer(member.proposer(), versions.lowest()).setVersion(version.get())
+                    ? member.ownWrites().setClusterVersion(version.get(), versions.lowest())
                     : CompletableFuture.completedFuture(null);
         });
     }

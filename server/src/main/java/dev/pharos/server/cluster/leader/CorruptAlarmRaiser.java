@@ -3,10 +3,8 @@ package dev.pharos.server.cluster.leader;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.operations.MemberContext;
-import dev.pharos.wire.proto.etcdserverpb.AlarmRequest;
 import dev.pharos.wire.proto.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.pharos.wire.proto.etcdserverpb.AlarmType;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.util.concurrent.CompletionException;
 
 /** Raises the CORRUPT alarm, which makes the cluster reject writes. */
@@ -27,13 +25,8 @@ final class CorruptAlarmRaiser {
         if (member.applied().alarms().active().contains(new Alarm(suspect, Kind.CORRUPT))) {
             return;
         }
-        AlarmRequest alarm = AlarmRequest.newBuilder()
-                .setMemberID(suspect)
-                .setAction(AlarmAction.ACTIVATE)
-                .setAlarm(AlarmType.CORRUPT)
-                .build();
-        member.proposer()
-                .propose(InternalRaftRequest.newBuilder().setAlarm(alarm))
+        member.ownWrites()
+                .alarm(AlarmAction.ACTIVATE, AlarmType.CORRUPT, suspect)
                 .join();
     }
 }

@@ -3,8 +3,6 @@ package dev.pharos.server.cluster.leader;
 import dev.pharos.kvstore.cluster.ClusterState;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.observation.log.ServerLog;
-import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
-import dev.pharos.wire.proto.membershippb.DowngradeInfoSetRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -59,10 +57,7 @@ public final class DowngradeMonitor {
         log.info("the cluster has been downgraded")
                 .with("cluster-version", cluster.downgrade().target())
                 .write();
-        return member.proposer()
-                .propose(InternalRaftRequest.newBuilder()
-                        .setDowngradeInfoSet(DowngradeInfoSetRequest.getDefaultInstance()))
-                .thenApply(cancelled -> true);
+        return member.ownWrites().finishDowngrade().thenApply(cancelled -> true);
     }
 
     /** The next check tries again. */

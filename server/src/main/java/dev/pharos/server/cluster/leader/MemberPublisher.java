@@ -70,8 +70,8 @@ public final class MemberPublisher {
                 .isPresent();
         return isPublished
                 || succeeds(lowestVersion(cluster)
-                        .thenCompose(version -> new ClusterInfoProposer(member.proposer(), version)
-                                .publishAttributes(member.memberId(), name, urls)));
+                        .thenCompose(version ->
+                                member.ownWrites().publishAttributes(member.memberId(), name, urls, version)));
     }
 
     /** The lowest version that a member speaks: the cluster version, or what the members report while there is none. */

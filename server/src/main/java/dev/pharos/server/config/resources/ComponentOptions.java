@@ -11,24 +11,20 @@ import dev.pharos.server.config.CompactionOptions;
 import dev.pharos.server.config.FeatureGate;
 import dev.pharos.server.config.RaftTiming;
 import dev.pharos.server.config.ServerOptions;
-import dev.pharos.server.network.limits.ReceiveBudget;
-import dev.pharos.server.network.limits.ReceiveLimits;
-import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.Tenant;
 import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /** Derives the options of each component from the options of the server. */
-public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileBudget files) {
+public record ComponentOptions(ServerOptions options, MemberMemoryPlan memory, FileBudget files) {
     private static final int KEPT_COMPACTION_HASHES = 10;
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
     private static final long CONNECTION_BYTES = 10 * 1024;
     private static final long TLS_CONNECTION_BYTES = 18 * 1024;
-    private static final long MIN_PEER_MESSAGE_LIMIT = 16 << 20;
 
-    /** The limit of etcd's members. */
-    private static final long MAX_PEER_MESSAGE_LIMIT = 512 << 20;
+    /** Divides the heap and the open files of this process. */
+    public static ComponentOptions of(ServerOptions options) {
+        return new ComponentOptions(
+                options, new MemberMemoryPlan(maxMessageBytes(options)), FileBudget.ofThisProcess());
+    }
 
     public LeaseOptions leases() {
         RaftTiming raft = options.raft();
@@ -39,18 +35,19 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
     }
 
     public BackendOptions backend() {
-        return memory.backend().withMaxOpenFiles(files.store());
+        return BackendOptions.defaults().withMaxOpenFiles(files.store());
     }
 
     public StoreOptions store() {
         CompactionOptions compaction = options.storage().compaction();
         return new StoreOptions(
-                compaction.batchRevisions(), compaction.pause(), KEPT_COMPACTION_HASHES, memory.oldIndexBytes());
+                compaction.batchRevisions(), compaction.pause(), KEPT_COMPACTION_HASHES, memory.store());
     }
 
     public WatchHubOptions watches() {
         return WatchHubOptions.defaults()
                 .withRecentBytes(memory.recentEventBytes())
+                .withRevisionBytes(memory.revisionBytes())
                 .withFragmentBytes(maxMessageBytes())
                 .withProgressInterval(options.service().watchProgressInterval());
     }
@@ -58,42 +55,26 @@ public record ComponentOptions(ServerOptions options, MemoryBudget memory, FileB
     public Proposer.Limits proposals() {
         return new Proposer.Limits(
                 options.service().limits().maxRequestBytes(),
-                Math.max(
-                        memory.pendingProposalBytes(),
-                        2L * options.service().limits().maxRequestBytes()),
+                memory.pendingProposalBytes(),
                 requestTimeoutMillis(options.raft()));
     }
 
-    /** As many as there are files for, and as fit into half of the heap. */
+    /** As many as there are files and memory for. */
     int maxClientConnections() {
-        long bytes = options.security().client().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
-        return (int) Math.min(files.clients(), memory.heapBytes() / 2 / bytes);
+        return (int) Math.min(files.clients(), memory.connectionBytes() / bytesPerConnection());
+    }
+
+    long bytesPerConnection() {
+        return options.security().client().isPresent() ? TLS_CONNECTION_BYTES : CONNECTION_BYTES;
     }
 
     /** The largest message that a client may send: the largest request and its overhead. */
     public int maxMessageBytes() {
+        return maxMessageBytes(options);
+    }
+
+    private static int maxMessageBytes(ServerOptions options) {
         return Math.addExact(options.service().limits().maxRequestBytes(), MESSAGE_OVERHEAD_BYTES);
-    }
-
-    /** Memory for open calls; enough for a connection with two of the largest requests, whatever the heap size is. */
-    public FairBudget callBudget(Consumer<Tenant> onRefusal) {
-        return new FairBudget(Math.max(memory.callBytes(), 10L * maxMessageBytes()), onRefusal);
-    }
-
-    /** Memory for incomplete requests; enough for two of the largest requests, whatever the heap size is. */
-    public ReceiveBudget clientBudget(LongConsumer onRefusal) {
-        return new ReceiveBudget(Math.max(memory.incompleteRequestBytes(), 2L * maxMessageBytes()), onRefusal);
-    }
-
-    /**
-     * Limits for messages from peers. A Raft message contains a request that another member accepted, whose limit isn't
-     * known here. So the limit is what this member has memory for.
-     */
-    public ReceiveLimits peerLimits(LongConsumer onRefusal) {
-        long affordable = Math.min(MAX_PEER_MESSAGE_LIMIT, memory.memberMessageBytes());
-        int largest = (int) Math.max(Math.max(MIN_PEER_MESSAGE_LIMIT, maxMessageBytes()), affordable);
-        return new ReceiveLimits(
-                largest, new ReceiveBudget(Math.max(memory.incompleteMessageBytes(), 2L * largest), onRefusal));
     }
 
     public Duration requestTimeout() {

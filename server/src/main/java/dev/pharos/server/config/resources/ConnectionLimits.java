@@ -22,7 +22,8 @@ public final class ConnectionLimits {
         int perAddress = options.options().service().limits().maxConnectionsPerAddress();
         this.metrics = metrics;
         this.log = log;
-        this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REFUSE);
+        this.clients = createLimit("clients", options.maxClientConnections(), perAddress, WhenFull.REFUSE)
+                .chargedTo(options.memory().connections(), options.bytesPerConnection());
         this.peers = createLimit("peers", files.peers(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         this.monitoring = createLimit("monitoring", files.monitoring(), Integer.MAX_VALUE, WhenFull.EVICT_SILENT);
         log.info("dividing the limit of open files")

@@ -1,5 +1,6 @@
 package dev.pharos.server.network.limits;
 
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.Tenant;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -12,6 +13,7 @@ public final class ReceiveAccount {
     private final Supplier<Tenant> tenant;
     private final Executor loop;
     private final Runnable refuse;
+    private final Account memory;
 
     /** Written by the event loop, read by the thread that frees memory. */
     private volatile long held;
@@ -24,6 +26,7 @@ public final class ReceiveAccount {
         this.budget = budget;
         this.loop = loop;
         this.refuse = refuse;
+        this.memory = budget.memory().open(tenant.get()).evictableBy(this::evict);
     }
 
     /**
@@ -35,7 +38,7 @@ public final class ReceiveAccount {
         long before = held;
         if (counted != before) {
             held = counted;
-            budget.changed(this, before, counted);
+            charge(counted - before);
         }
         if (counted == 0) {
             if (before != 0) {
@@ -46,30 +49,31 @@ public final class ReceiveAccount {
         }
     }
 
-    Tenant tenant() {
-        return tenant.get();
+    private void charge(long growth) {
+        if (!memory.tenant().equals(tenant.get())) {
+            memory.moveTo(tenant.get());
+        }
+        memory.charge(growth);
+        long capacity = budget.memory().capacityBytes();
+        if (growth > 0 && budget.heldBytes() > capacity) {
+            budget.memory().evictDownTo(capacity);
+            if (budget.heldBytes() > capacity + capacity / 2) {
+                // Larger connections have not dropped their data yet, because their event loops are busy reading.
+                evict();
+            }
+        }
     }
 
-    long heldBytes() {
-        return held;
-    }
-
-    boolean isRefused() {
-        return refused.get();
-    }
-
-    /** Asks the event loop to drop the buffered data. Returns false if that was already asked. Thread-safe. */
-    boolean refuse() {
-        boolean isFirst = refused.compareAndSet(false, true);
-        if (isFirst) {
+    /** Asks the event loop to drop the buffered data. Thread-safe. */
+    private void evict() {
+        if (refused.compareAndSet(false, true)) {
             try {
+                budget.onRefusal().accept(held);
                 loop.execute(this::dropIfStillHeld);
             } catch (RejectedExecutionException closing) {
                 // The connection closes with its event loop.
-                return false;
             }
         }
-        return isFirst;
     }
 
     /** The connection may have dropped its data in the meantime. */

@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.log;
 
+import dev.pharos.wire.internal.text.TerminalText;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ final class LogLine implements LogEntry {
         text.append(head.time()).append('\t').append(head.level().label());
         text.append('\t').append(head.caller()).append('\t');
         // A line feed in the message would split the line.
-        text.append(head.message().replace("\r", "\\r").replace("\n", "\\n"));
+        text.append(TerminalText.lines(head.message().replace("\r", "\\r").replace("\n", "\\n")));
     }
 
     @Override

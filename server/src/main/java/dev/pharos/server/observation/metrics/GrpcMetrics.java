@@ -7,10 +7,9 @@ import dev.pharos.server.observation.metrics.instrument.Histogram;
 import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
 import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import dev.pharos.wire.internal.GoStatusText;
-import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.KVGrpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseGrpc;
-import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -120,7 +119,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
         Method method = methods.get(fullMethodName);
         if (method == null) {
             // The calls that a stream carries count their own bytes.
-            return fullMethodName.equals(Multiplexing.METHOD) ? new ServerStreamTracer() {} : bytesOnly;
+            return fullMethodName.equals(Rpc.MULTIPLEX.fullName()) ? new ServerStreamTracer() {} : bytesOnly;
         }
         method.started.increment();
         method.requests.count(headers);
@@ -171,9 +170,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory {
             fullName = descriptor.getFullMethodName();
             isUnary = descriptor.getType() == MethodType.UNARY;
             isForKeysOrLeases = service.equals(KVGrpc.SERVICE_NAME) || service.equals(LeaseGrpc.SERVICE_NAME);
-            isWait = fullName.equals(Multiplexing.AWAIT_TURN)
-                    || fullName.equals(Multiplexing.CLAIM)
-                    || service.equals(ConsoleGrpc.SERVICE_NAME);
+            isWait = Rpc.named(fullName).filter(rpc -> rpc.has(Rpc.Trait.WAITS)).isPresent();
             requests = isUnary ? unaryRequests : streamRequests;
         }
     }

@@ -4,6 +4,7 @@ import dev.pharos.server.observation.metrics.instrument.Gauge;
 import dev.pharos.server.observation.metrics.instrument.LabelledMetric;
 import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 import dev.pharos.wire.BuildInfo;
+import dev.pharos.wire.internal.budget.HeapBudget;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ public final class ServerInfoMetrics {
     public final Gauge keyMemoryLimit;
     public final Gauge authRevision;
 
+    private final LabelledMetric<Gauge> memory;
+    private final LabelledMetric<Gauge> memoryLimits;
     private final LabelledMetric<Gauge> versions;
     private final LabelledMetric<Gauge> ids;
     private final LabelledMetric<Gauge> clusterVersions;
@@ -34,6 +37,8 @@ public final class ServerInfoMetrics {
         quotaBackendBytes = registry.gauge("etcd_server_quota_backend_bytes", "Size limit of the store in bytes.");
         keyMemory = registry.gauge("pharos_key_memory_bytes", "Heap that the key index and the leases use.");
         keyMemoryLimit = registry.gauge("pharos_key_memory_limit_bytes", "Heap that they may use.");
+        memory = registry.gauges("pharos_memory_bytes", "Heap that a part of the memory plan uses.", "part");
+        memoryLimits = registry.gauges("pharos_memory_limit_bytes", "Heap that the part may use.", "part");
         authRevision = registry.gauge("etcd_debugging_auth_revision", "Revision of the authentication store.");
         versions = registry.gauges("etcd_server_version", "1 for the version of this server.", "server_version");
         ids = registry.gauges("etcd_server_id", "1 for the ID of this member, in hexadecimal.", "server_id");
@@ -47,6 +52,12 @@ public final class ServerInfoMetrics {
         registry.gauges("etcd_server_go_version", "1 for the version of the runtime.", "server_go_version")
                 .with("java" + System.getProperty("java.version", ""))
                 .set(1);
+    }
+
+    /** Exports a part of the member's memory plan. */
+    public void memoryPart(HeapBudget.Part part) {
+        memory.with(part.name()).setSource(part.usedBytes()::getAsLong);
+        memoryLimits.with(part.name()).set(part.limitBytes());
     }
 
     /** Sets the server version, {@code X.Y.Z}. Called once. */

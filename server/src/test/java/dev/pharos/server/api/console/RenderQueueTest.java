@@ -3,6 +3,7 @@ package dev.pharos.server.api.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.Tenant;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,7 @@ class RenderQueueTest {
         CompletableFuture<Void> gate = new CompletableFuture<>();
         CountDownLatch done = new CountDownLatch(6);
         List<String> order = new CopyOnWriteArrayList<>();
-        try (RenderQueue queue = new RenderQueue("test", 1)) {
+        try (RenderQueue queue = new RenderQueue("test", 1, new FairBudget(8 << 20))) {
             Consumer<String> submit = user -> queue.submit(new Tenant(Tenant.Kind.USER, user), 1 << 20, () -> {
                 gate.join();
                 order.add(user);

@@ -2,6 +2,7 @@ package dev.pharos.server.network.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.Tenant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ class ReceiveBudgetTest {
 
     private final Queue<Runnable> loop = new ArrayDeque<>();
     private final List<Long> refusals = new ArrayList<>();
-    private final ReceiveBudget budget = new ReceiveBudget(100 * KIB, refusals::add);
+    private final ReceiveBudget budget = new ReceiveBudget(new FairBudget(100 * KIB), refusals::add);
 
     /** Drops its data when it is refused, as every connection must. */
     private final class Connection {

@@ -91,6 +91,23 @@ public final class ChargedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         this.stream = isUnary ? null : new ResponseStream();
     }
 
+    /**
+     * Lets the call be evicted when its process is short of memory. Call it before {@link #tryAdmit}.
+     *
+     * @param end closes the call with a status. If responses may be waiting for the client, its stream is reset instead
+     */
+    public void evictableBy(Runnable end) {
+        Runnable evict = () -> {
+            Runnable reset = transport.reset();
+            (reset != null && (stream != null || isClosed()) ? reset : end).run();
+        };
+        memory.evictableBy(() -> {
+            if (!transport.loop().isShutdown()) {
+                transport.loop().execute(evict);
+            }
+        });
+    }
+
     /** Returns the account of the call that this thread handles, for what a service keeps until the call ends. */
     public static Account currentAccount() {
         return Objects.requireNonNullElseGet(ACCOUNT.get(), FairBudget::unlimited);

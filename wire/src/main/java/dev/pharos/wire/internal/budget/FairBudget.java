@@ -1,34 +1,60 @@
 package dev.pharos.wire.internal.budget;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A memory budget that tenants share, so that the one that overdraws is refused and the others go on. Thread-safe.
+ * A memory budget that tenants share, so that the one that overdraws is rejected and the others continue. Thread-safe.
  *
- * <p>An eighth is reserved for tenants that hold at most a thousandth. Of the rest, a tenant may hold three quarters of
- * what the others leave, or all of it with a single charge. So one tenant alone gets two thirds, and it takes more than
- * a hundred to leave nothing. The connections of a tenant divide its share by the same rule. Anonymous tenants together
- * count as one, and get a sixteenth at most.
+ * <p><b>Shares.</b> An eighth is reserved for tenants that hold at most a thousandth. Of the rest, a tenant may hold
+ * three quarters of what the others leave, or all of it with a single charge. So one tenant alone gets two thirds, and it
+ * takes more than a hundred to leave nothing. The connections of a tenant divide its share by the same rule. Anonymous
+ * tenants together count as one, and get a sixteenth at most.
+ *
+ * <p><b>Parent.</b> A budget that a {@link HeapBudget} has created also charges everything to the pool of its process,
+ * in which tenants have shares by the same rule. A charge must fit into both.
+ *
+ * <p><b>Eviction.</b> Some memory cannot be refused, because it is in use by the time it is known, and the pool shrinks
+ * when the store grows. An account may therefore name an action that frees its memory. {@link #evictDownTo} runs those
+ * actions, beginning with the largest accounts of the tenants that hold the most.
  */
 public final class FairBudget {
     private static final int RESERVE_DIVISOR = 8;
     private static final int SMALL_DIVISOR = 1024;
     private static final int ANONYMOUS_DIVISOR = 16;
 
-    /** Guarded by {@code this}, like all shares and accounts. */
-    private final Share root;
+    /** Guards the shares and accounts of a pool and of all its budgets. */
+    private final Object lock;
 
+    private final @Nullable FairBudget pool;
+    private final Share root;
     private final Consumer<Tenant> onRefusal;
 
+    /** What a tenant may hold of the reserve, if that is more than a thousandth. */
+    private final long minShareBytes;
+
+    /** The accounts that hold memory and can free it, oldest first. A pool has those of all its budgets. */
+    private final Set<Account> evictable = new LinkedHashSet<>();
+
+    /** Creates a budget without a parent, for memory outside the heap or within a part of a memory plan. */
     public FairBudget(long capacityBytes) {
-        this(capacityBytes, tenant -> {});
+        this(null, capacityBytes, 0, tenant -> {});
     }
 
-    /** @param onRefusal is told of each charge that is refused; must not block */
-    public FairBudget(long capacityBytes, Consumer<Tenant> onRefusal) {
+    FairBudget(@Nullable FairBudget pool, long capacityBytes, long minShareBytes, Consumer<Tenant> onRefusal) {
+        this.lock = pool == null ? this : pool.lock;
+        this.pool = pool;
+        this.minShareBytes = minShareBytes;
         this.onRefusal = onRefusal;
         this.root = new Share(null, this, capacityBytes);
     }
@@ -52,6 +78,10 @@ public final class FairBudget {
         return root.maxBytes;
     }
 
+    void resize(long capacityBytes) {
+        root.maxBytes = capacityBytes;
+    }
+
     /** Returns the largest single charge of a connection, while nothing else is charged. */
     public long maxChargeBytes() {
         long share = withoutReserve(root.maxBytes) / 4 * 3;
@@ -62,17 +92,71 @@ public final class FairBudget {
         return bytes - bytes / RESERVE_DIVISOR;
     }
 
-    public synchronized long usedBytes() {
-        return root.heldBytes;
+    public long usedBytes() {
+        synchronized (lock) {
+            return root.heldBytes;
+        }
+    }
+
+    /**
+     * Evicts accounts if more than a limit is charged, not counting the accounts that are being evicted already. It
+     * frees an eighth of the limit more than necessary, so that the next charge doesn't cause another search.
+     */
+    public void evictDownTo(long limitBytes) {
+        List<Runnable> actions = new ArrayList<>();
+        synchronized (lock) {
+            long excess = root.heldBytes - root.evictedBytes - limitBytes;
+            if (excess <= 0) {
+                return;
+            }
+            excess += limitBytes / RESERVE_DIVISOR;
+            for (Iterator<Account> next = inOrderOfEviction().iterator(); excess > 0 && next.hasNext(); ) {
+                Account account = next.next();
+                excess -= account.heldBytes;
+                actions.add(account.markEvicted());
+            }
+        }
+        actions.forEach(Runnable::run);
+    }
+
+    /** Orders the accounts by what their tenant still holds when its larger and newer accounts have been evicted. */
+    private List<Account> inOrderOfEviction() {
+        record Ranked(Account account, long rank) {}
+        List<Account> largestFirst = new ArrayList<>(evictable);
+        Collections.reverse(largestFirst);
+        largestFirst.sort(Comparator.comparingLong(account -> -account.heldBytes));
+        Map<Tenant, Long> left = new HashMap<>();
+        List<Ranked> ranked = new ArrayList<>();
+        for (Account account : largestFirst) {
+            long rank = left.computeIfAbsent(account.tenant, this::remainingBytesOf);
+            left.put(account.tenant, rank - account.heldBytes);
+            ranked.add(new Ranked(account, rank));
+        }
+        ranked.sort(Comparator.comparingLong(each -> -each.rank()));
+        return ranked.stream().map(Ranked::account).toList();
+    }
+
+    private long remainingBytesOf(Tenant tenant) {
+        Share share = shareOf(tenant);
+        return share.heldBytes - share.evictedBytes;
+    }
+
+    /** The caller must {@link Share#add} something to a new share, if only 0, which removes it if it stays empty. */
+    private Share shareOf(Tenant tenant) {
+        Share group = tenant.isAnonymous() ? root.child(Tenant.Kind.ANONYMOUS) : root;
+        return group.child(tenant);
     }
 
     /** What a tenant or a connection holds. It exists only while that is more than nothing. */
-    private static final class Share {
+    private final class Share {
         final @Nullable Share parent;
         final Object key;
-        final long maxBytes;
         final Map<Object, Share> children = new HashMap<>();
+        volatile long maxBytes;
         long heldBytes;
+
+        /** The part of the held bytes that is about to be freed. */
+        long evictedBytes;
 
         Share(@Nullable Share parent, Object key, long maxBytes) {
             this.parent = parent;
@@ -80,17 +164,19 @@ public final class FairBudget {
             this.maxBytes = maxBytes;
         }
 
-        Share child(Object childKey, long childMaxBytes) {
-            return children.computeIfAbsent(childKey, absent -> new Share(this, childKey, childMaxBytes));
+        Share child(Object childKey) {
+            return children.computeIfAbsent(childKey, absent -> new Share(this, childKey, Long.MAX_VALUE));
         }
 
         long limit(boolean isFirstCharge) {
             if (parent == null) {
                 return maxBytes;
             }
-            long pool = parent.limit(false);
-            long left = withoutReserve(pool) - (parent.heldBytes - heldBytes);
-            return Math.min(maxBytes, Math.max(pool / SMALL_DIVISOR, isFirstCharge ? left : left - left / 4));
+            long all = parent.limit(false);
+            long left = withoutReserve(all) - (parent.heldBytes - heldBytes);
+            long least = Math.max(all / SMALL_DIVISOR, parent == root ? minShareBytes : 0);
+            long limit = Math.max(least, isFirstCharge ? left : left - left / 4);
+            return key == Tenant.Kind.ANONYMOUS ? Math.min(limit, all / ANONYMOUS_DIVISOR) : limit;
         }
 
         boolean hasRoom(long bytes) {
@@ -101,13 +187,14 @@ public final class FairBudget {
             return parent != null && (heldBytes > limit(false) || parent.isOverdrawn());
         }
 
-        void add(long bytes) {
+        void add(long bytes, long evicted) {
             heldBytes += bytes;
+            evictedBytes += evicted;
             if (parent != null) {
                 if (heldBytes == 0) {
                     parent.children.remove(key);
                 }
-                parent.add(bytes);
+                parent.add(bytes, evicted);
             }
         }
     }
@@ -116,8 +203,12 @@ public final class FairBudget {
     public final class Account implements AutoCloseable {
         private final @Nullable Object connection;
         private volatile Tenant tenant;
+        private volatile @Nullable Runnable eviction;
         private @Nullable Share share;
+        private @Nullable Share shareOfPool;
         private long heldBytes;
+        private boolean isListed;
+        private boolean isEvicted;
         private boolean isClosed;
 
         private Account(Tenant tenant, @Nullable Object connection) {
@@ -132,29 +223,78 @@ public final class FairBudget {
         /** The caller must {@link #add} something, if only 0, which removes the shares that stay empty. */
         private Share share() {
             if (share == null) {
-                Share group = tenant.isAnonymous()
-                        ? root.child(Tenant.Kind.ANONYMOUS, root.maxBytes / ANONYMOUS_DIVISOR)
-                        : root;
-                Share own = group.child(tenant, Long.MAX_VALUE);
-                share = connection == null ? own : own.child(connection, Long.MAX_VALUE);
+                share = connection == null ? shareOf(tenant) : shareOf(tenant).child(connection);
+                shareOfPool = pool == null ? null : pool.shareOf(tenant);
             }
             return share;
         }
 
         private void add(long bytes) {
             long counted = isClosed ? 0 : bytes;
-            share().add(counted);
+            addToShares(counted, isEvicted ? counted : 0);
             heldBytes += counted;
             if (heldBytes == 0) {
                 share = null;
+                shareOfPool = null;
+                isEvicted = false;
+            }
+            setListed(heldBytes > 0 && eviction != null && !isEvicted);
+        }
+
+        private void addToShares(long bytes, long evicted) {
+            share().add(bytes, evicted);
+            if (shareOfPool != null) {
+                shareOfPool.add(bytes, evicted);
+            }
+        }
+
+        private void setListed(boolean listed) {
+            if (listed != isListed) {
+                isListed = listed;
+                for (FairBudget budget = FairBudget.this; budget != null; budget = budget.pool) {
+                    boolean unused = listed ? budget.evictable.add(this) : budget.evictable.remove(this);
+                }
+            }
+        }
+
+        private Runnable markEvicted() {
+            isEvicted = true;
+            setListed(false);
+            addToShares(0, heldBytes);
+            return Objects.requireNonNull(eviction);
+        }
+
+        /**
+         * Allows the eviction of this account. Call it before the first charge.
+         *
+         * @param action makes the owner release everything soon; runs on any thread, and must not block
+         */
+        public Account evictableBy(Runnable action) {
+            eviction = action;
+            return this;
+        }
+
+        /** Lets this account be evicted in the same way as another one, for memory that is freed with that one's. */
+        public Account evictableWith(Account other) {
+            eviction = other.eviction;
+            return this;
+        }
+
+        /** Reports that an eviction cannot free the memory of this account, so that others are evicted in its place. */
+        public void stopEviction() {
+            synchronized (lock) {
+                eviction = null;
+                addToShares(0, isEvicted ? -heldBytes : 0);
+                isEvicted = false;
+                add(0);
             }
         }
 
         /** Charges some bytes if the share has room for them. */
         public boolean tryCharge(long bytes) {
             boolean hasRoom;
-            synchronized (FairBudget.this) {
-                hasRoom = isClosed || share().hasRoom(bytes);
+            synchronized (lock) {
+                hasRoom = isClosed || (share().hasRoom(bytes) && (shareOfPool == null || shareOfPool.hasRoom(bytes)));
                 add(hasRoom ? bytes : 0);
             }
             if (!hasRoom) {
@@ -165,7 +305,7 @@ public final class FairBudget {
 
         /** Charges for something that exists already, also beyond the share. */
         public void charge(long bytes) {
-            synchronized (FairBudget.this) {
+            synchronized (lock) {
                 add(bytes);
             }
         }
@@ -176,8 +316,8 @@ public final class FairBudget {
 
         /** Whether the tenant or the connection holds more than its share. What others overdraw doesn't count. */
         public boolean isOverdrawn() {
-            synchronized (FairBudget.this) {
-                boolean isOverdrawn = share().isOverdrawn();
+            synchronized (lock) {
+                boolean isOverdrawn = share().isOverdrawn() || (shareOfPool != null && shareOfPool.isOverdrawn());
                 add(0);
                 return isOverdrawn;
             }
@@ -185,7 +325,7 @@ public final class FairBudget {
 
         /** Charges another tenant with all that the account holds, now and later. */
         public void moveTo(Tenant other) {
-            synchronized (FairBudget.this) {
+            synchronized (lock) {
                 long bytes = heldBytes;
                 add(-bytes);
                 tenant = other;
@@ -194,7 +334,7 @@ public final class FairBudget {
         }
 
         public boolean isClosed() {
-            synchronized (FairBudget.this) {
+            synchronized (lock) {
                 return isClosed;
             }
         }
@@ -202,7 +342,7 @@ public final class FairBudget {
         /** Releases all that the account holds. */
         @Override
         public void close() {
-            synchronized (FairBudget.this) {
+            synchronized (lock) {
                 if (heldBytes != 0) {
                     add(-heldBytes);
                 }

@@ -1,9 +1,6 @@
 package dev.pharos.wire.internal.budget;
 
-import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Queue;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -12,8 +9,8 @@ public final class FairExecutor {
     private final Executor threads;
     private final int maxWaiting;
 
-    /** The tenants with waiting tasks, in the order of their turns. Guarded by {@code this}. */
-    private final Map<Tenant, Queue<Runnable>> waiting = new LinkedHashMap<>();
+    /** Guarded by {@code this}. */
+    private final FairQueue<Tenant, Runnable> waiting = new FairQueue<>();
 
     /**
      * Creates the executor.
@@ -40,21 +37,13 @@ public final class FairExecutor {
     }
 
     private synchronized void enqueue(Tenant tenant, Runnable task) {
-        Queue<Runnable> own = waiting.computeIfAbsent(tenant, first -> new ArrayDeque<>());
-        if (own.size() >= maxWaiting) {
+        if (waiting.size(tenant) >= maxWaiting) {
             throw new RejectedExecutionException(tenant + " has " + maxWaiting + " waiting tasks");
         }
-        own.add(task);
+        waiting.add(tenant, task);
     }
 
     private synchronized Runnable takeNext() {
-        Map.Entry<Tenant, Queue<Runnable>> turn = waiting.entrySet().iterator().next();
-        Tenant tenant = turn.getKey();
-        Queue<Runnable> own = turn.getValue();
-        waiting.remove(tenant);
-        if (own.size() > 1) {
-            waiting.put(tenant, own);
-        }
-        return own.remove();
+        return Objects.requireNonNull(waiting.poll());
     }
 }

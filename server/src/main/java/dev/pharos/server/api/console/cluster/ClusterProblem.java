@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.cluster;
 
+import dev.pharos.wire.internal.text.TerminalText;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -20,7 +21,7 @@ public record ClusterProblem(ProblemKind kind, boolean isCritical, Map<String, O
 
     /** Returns a text of this problem's kind with the details. */
     public String fill(String text) {
-        return fill(text, ClusterProblem::printable);
+        return fill(text, TerminalText::line);
     }
 
     /** Returns the command for the next step; empty if it needs a detail that is missing. */
@@ -40,10 +41,6 @@ public record ClusterProblem(ProblemKind kind, boolean isCritical, Map<String, O
     public static String shellWord(String text) {
         return text.matches("[\\w./:@][\\w./:@,=-]*")
                 ? text
-                : "'" + printable(text).replace("'", "'\\''") + "'";
-    }
-
-    public static String printable(String text) {
-        return text.replaceAll("\\p{C}", "?");
+                : "'" + TerminalText.line(text).replace("'", "'\\''") + "'";
     }
 }

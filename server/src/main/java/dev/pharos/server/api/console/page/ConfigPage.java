@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.server.network.http.json.ProtobufJsonWriter;
+import dev.pharos.wire.internal.budget.JsonSize;
 import dev.pharos.wire.internal.config.ConfigEntry;
 import dev.pharos.wire.internal.config.ConfigFolder;
 import dev.pharos.wire.internal.config.ConfigFormat;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -74,16 +76,19 @@ final class ConfigPage {
         Optional<Bytes> stop = request.keys().walk(range(folder.contents()), entry -> {
             if (request.keys().exists(entry)) {
                 contents.add(entry.key().toUtf8());
-                readBytes += ENTRY_OVERHEAD_BYTES + entry.key().length();
+                hold(entry.key(), 0, 0);
             }
-            return readBytes <= MAX_READ_BYTES;
+            return true;
         });
-        ConfigState state = new ConfigState(
-                folder, request.keys().revision(), scan(folder.prefix()), scan(folder.versions()), contents);
-        if (stop.isPresent() || readBytes > MAX_READ_BYTES) {
+        if (stop.isPresent()) {
             throw tooLarge();
         }
-        return state;
+        return new ConfigState(
+                folder,
+                request.keys().revision(),
+                scan(folder.prefix(), Bytes::length),
+                scan(folder.versions(), JsonSize::heapBytes),
+                contents);
     }
 
     private static IllegalStateException tooLarge() {
@@ -94,21 +99,30 @@ final class ConfigPage {
         return KeyRange.prefix(Bytes.fromUtf8(prefix));
     }
 
-    private SortedMap<String, ConfigEntry> scan(String prefix) {
+    /** @param decodedBytes returns what a value will take once the page has decoded it */
+    private SortedMap<String, ConfigEntry> scan(String prefix, ToLongFunction<Bytes> decodedBytes) {
         SortedMap<String, ConfigEntry> entries = new TreeMap<>();
         request.keys().scan(range(prefix), pair -> {
+            hold(pair.key(), pair.value().length(), decodedBytes.applyAsLong(pair.value()));
             entries.put(pair.key().toUtf8(), new ConfigEntry(pair.value(), pair.modRevision(), pair.lease() != 0));
-            readBytes += ENTRY_OVERHEAD_BYTES + pair.encoded().length();
-            return readBytes <= MAX_READ_BYTES;
+            return true;
         });
         return entries;
+    }
+
+    private void hold(Bytes key, long valueBytes, long decodedBytes) {
+        readBytes += ENTRY_OVERHEAD_BYTES + key.length() + valueBytes;
+        if (readBytes > MAX_READ_BYTES || !request.tryHold(ENTRY_OVERHEAD_BYTES + 2L * key.length() + decodedBytes)) {
+            throw tooLarge();
+        }
     }
 
     private SortedMap<String, Bytes> filesOf(ConfigState state, long version) {
         return state.filesOf(version, key -> {
             Optional<Bytes> content = request.keys().get(Bytes.fromUtf8(key)).map(EncodedKeyValue::value);
-            readBytes += content.map(Bytes::length).orElse(0);
-            if (readBytes > 2 * MAX_READ_BYTES) {
+            int bytes = content.map(Bytes::length).orElse(0);
+            readBytes += bytes;
+            if (readBytes > 2 * MAX_READ_BYTES || !request.tryHold(bytes)) {
                 throw tooLarge();
             }
             return content;
@@ -146,7 +160,7 @@ final class ConfigPage {
             }
         });
         List<JsonObjectBuilder> instances = new ArrayList<>();
-        scan(folder.reports()).entrySet().stream()
+        scan(folder.reports(), JsonSize::heapBytes).entrySet().stream()
                 .limit(MAX_ROWS)
                 .forEach(each -> ConfigReport.parse(each.getValue().value())
                         .ifPresent(report -> instances.add(new JsonObjectBuilder()
@@ -205,6 +219,7 @@ final class ConfigPage {
      * and either {@code version}, or {@code key} with its {@code content} unless it is to be deleted.
      */
     static JsonObjectBuilder plan(PageRequest request) {
+        request.hold(JsonSize.heapBytes(Bytes.fromUtf8(request.text(PageRenderer.BODY))));
         try {
             JsonObject body =
                     JsonParser.parseString(request.text(PageRenderer.BODY)).getAsJsonObject();

@@ -114,7 +114,20 @@ final class DoctorPage {
         }
         DoctorPage page = new DoctorPage(request);
         return json.with("problems", problems.stream().map(page::describe).toList())
-                .with("skipped", skipped);
+                .with("skipped", skipped)
+                .with("memory", describeMemory(request, cluster));
+    }
+
+    /** Returns the memory plan of the member that answers, with its current use. */
+    private static List<JsonObjectBuilder> describeMemory(PageRequest request, ClusterSnapshot cluster) {
+        String member = cluster.nameOf(request.sources().member().memberId());
+        return request.sources().heap().parts().stream()
+                .map(part -> new JsonObjectBuilder()
+                        .with("process", member)
+                        .with("part", part.name())
+                        .with("usedBytes", part.usedBytes().getAsLong())
+                        .with("limitBytes", part.limitBytes()))
+                .toList();
     }
 
     private JsonObjectBuilder describe(ClusterProblem problem) {

@@ -9,6 +9,10 @@ import dev.pharos.server.api.console.cluster.ClusterSnapshot;
 import dev.pharos.server.api.console.cluster.DataComparison;
 import dev.pharos.server.api.console.cluster.DeletionLog;
 import dev.pharos.server.api.console.usage.ClusterUsage;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.internal.budget.HeapBudget;
+import dev.pharos.wire.internal.budget.Tenant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -69,14 +73,18 @@ public final class PageRenderer {
             LeaseExpiries leases,
             ClusterUsage usage,
             DataComparison data,
-            Supplier<String> metrics) {}
+            Supplier<String> metrics,
+            HeapBudget heap) {}
 
     /** The data of a page, and the revision that they show. */
     public record Rendered(JsonObjectBuilder data, long revision) {}
 
     private final Sources sources;
+    private final FairBudget memory;
 
-    public PageRenderer(Sources sources) {
+    /** @param memory is charged for what pages decode and build */
+    public PageRenderer(Sources sources, FairBudget memory) {
+        this.memory = memory;
         this.sources = sources;
     }
 
@@ -91,7 +99,17 @@ public final class PageRenderer {
             throw new PageException(
                     404, "there is no such page; the pages are " + String.join(", ", new TreeSet<>(PAGES.keySet())));
         }
-        PageRequest request = new PageRequest(sources, parameters, viewer, TIME_LIMIT);
+        try (Account account = accountOf(viewer)) {
+            return render(page, new PageRequest(sources, parameters, viewer, account, TIME_LIMIT));
+        }
+    }
+
+    /** Browsers share renderings, so all of those without a user are one tenant. */
+    private Account accountOf(Viewer viewer) {
+        return memory.open(viewer.user().isEmpty() ? Tenant.SERVER : new Tenant(Tenant.Kind.USER, viewer.user()));
+    }
+
+    private static Rendered render(Page page, PageRequest request) throws InterruptedException {
         JsonObjectBuilder data = page.render(request);
         if (request.isPast()) {
             data.with(
@@ -133,6 +151,9 @@ public final class PageRenderer {
      * @throws PageException if the answer would be incomplete
      */
     public String prometheusTargets(Map<String, String> parameters, Viewer viewer, long maxChars) {
-        return PrometheusTargets.render(new PageRequest(sources, parameters, viewer, PROMETHEUS_TIME_LIMIT), maxChars);
+        try (Account account = accountOf(viewer)) {
+            return PrometheusTargets.render(
+                    new PageRequest(sources, parameters, viewer, account, PROMETHEUS_TIME_LIMIT), maxChars);
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.server.api.console.page;
 
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.server.api.console.cluster.ClusterSnapshot;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -19,9 +20,13 @@ final class PageRequest {
     private static final int MAX_ANSWER_CHARS = 1 << 20;
     private static final int EXCERPT_BYTES = 200;
 
+    /** The text, and its copies in the rendered JSON. */
+    private static final long BYTES_PER_ANSWER_CHAR = 6;
+
     private final PageRenderer.Sources sources;
     private final Map<String, String> parameters;
     private final Viewer viewer;
+    private final Account memory;
     private final Duration timeLimit;
     private final KeyReader keys;
     private final long nowMillis = System.currentTimeMillis();
@@ -29,7 +34,13 @@ final class PageRequest {
     private long answerChars;
 
     /** @throws PageException if the parameters name a moment that can't be shown */
-    PageRequest(PageRenderer.Sources sources, Map<String, String> parameters, Viewer viewer, Duration timeLimit) {
+    PageRequest(
+            PageRenderer.Sources sources,
+            Map<String, String> parameters,
+            Viewer viewer,
+            Account memory,
+            Duration timeLimit) {
+        this.memory = memory;
         this.sources = sources;
         this.parameters = parameters;
         this.viewer = viewer;
@@ -51,7 +62,7 @@ final class PageRequest {
 
     /** Returns the same request with the newest keys, and with all its time left. */
     PageRequest renewed() {
-        return new PageRequest(sources, parameters, viewer, timeLimit);
+        return new PageRequest(sources, parameters, viewer, memory, timeLimit);
     }
 
     private OptionalLong revisionAtTime() {
@@ -163,7 +174,23 @@ final class PageRequest {
     /** Counts a text that becomes part of the answer. */
     String counted(String text) {
         answerChars += text.length();
+        hold(BYTES_PER_ANSWER_CHAR * text.length());
         return text;
+    }
+
+    /**
+     * Charges the viewer for something that the page keeps until it is rendered. Call it before decoding.
+     *
+     * @throws PageException if the viewer's share has no room
+     */
+    void hold(long bytes) {
+        if (!tryHold(bytes)) {
+            throw new PageException(503, "the console has no memory for this page; try again, or use the command line");
+        }
+    }
+
+    boolean tryHold(long bytes) {
+        return memory.tryCharge(bytes);
     }
 
     /** Whether the lists of the answer must end here. */

@@ -27,15 +27,16 @@ final class UndoPage {
     static JsonObjectBuilder render(PageRequest request) {
         KeyRange range = KeyRange.prefix(request.key("prefix"));
         KeyReader past = request.keys();
-        Optional<UndoPlan.State> then = read(past, range);
-        Optional<UndoPlan.State> now = read(past.at(past.newestRevision()), range);
+        Optional<UndoPlan.State> then = read(request, past, range);
+        Optional<UndoPlan.State> now = read(request, past.at(past.newestRevision()), range);
         JsonObjectBuilder tooLarge = new JsonObjectBuilder().with("isTooLarge", true);
         if (then.isEmpty() || now.isEmpty()) {
             return tooLarge;
         }
         AtomicBoolean isCutOff = new AtomicBoolean();
         UndoPlan.Past lookup = revision -> {
-            Optional<UndoPlan.State> state = isCutOff.get() ? Optional.empty() : read(past.at(revision), range);
+            Optional<UndoPlan.State> state =
+                    isCutOff.get() ? Optional.empty() : read(request, past.at(revision), range);
             isCutOff.set(state.isEmpty());
             return state.map(UndoPlan.State::pairs);
         };
@@ -52,7 +53,7 @@ final class UndoPage {
     }
 
     /** Returns nothing if there is too much, or the time is up. */
-    private static Optional<UndoPlan.State> read(KeyReader keys, KeyRange range) {
+    private static Optional<UndoPlan.State> read(PageRequest request, KeyReader keys, KeyRange range) {
         List<KeyValue> pairs = new ArrayList<>();
         long[] bytes = {0};
         Optional<Bytes> stop = keys.walk(range, entry -> {
@@ -62,7 +63,10 @@ final class UndoPage {
             });
             return pairs.size() <= MAX_KEYS && bytes[0] <= MAX_READ_BYTES;
         });
-        return stop.isPresent() ? Optional.empty() : Optional.of(new UndoPlan.State(pairs, keys.revision()));
+        boolean isKept = keys.revision() == request.keys().revision() || keys.revision() == keys.newestRevision();
+        return stop.isPresent() || (isKept && !request.tryHold(2 * bytes[0]))
+                ? Optional.empty()
+                : Optional.of(new UndoPlan.State(pairs, keys.revision()));
     }
 
     private static JsonObjectBuilder describe(Step step, PageRequest request) {

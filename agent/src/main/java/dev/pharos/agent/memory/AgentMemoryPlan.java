@@ -1,0 +1,135 @@
+package dev.pharos.agent.memory;
+
+import dev.pharos.discovery.catalog.CatalogBudget;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.HeapBudget;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Divides the heap of the agent. Every limit that depends on the size of the heap is in this file, with its reason.
+ *
+ * <p>Copies and caches have limits that fit into the budget together, which the constructor checks. What they do not use
+ * is the pool from which the agent's clients draw; see {@link HeapBudget}. Each method that returns a {@link FairBudget}
+ * declares a part of the plan, so call it once.
+ */
+public final class AgentMemoryPlan implements AutoCloseable {
+    private static final long MIB = 1 << 20;
+    private static final long HEAP = HeapBudget.heapBytes();
+
+    /** The rest is for the garbage collector. */
+    private static final long CAPACITY = HEAP / 100 * 85;
+
+    /** Classes, the clients and the DNS server. */
+    private static final long RUNTIME_BYTES = Math.min(16 * MIB, HEAP / 4);
+
+    /** The records of all services of all sites, in all forms in which the agent keeps them. */
+    private static final long REGISTRY_BYTES = HEAP / 4;
+
+    /** The stored form of the registrations through Consul's API. They also count as records of the registry. */
+    public static final long REGISTRATION_BYTES = HEAP / 64;
+
+    /** The instances that have changed recently, for Eureka's delta. */
+    public static final long EUREKA_CHANGE_BYTES = HEAP / 32;
+
+    /** Rendered answers of Consul's and Eureka's API. */
+    public static final long ANSWER_CACHE_BYTES = HEAP / 16;
+
+    /** One answer. While it is rendered, it exists three times. */
+    public static final long MAX_ANSWER_BYTES = Math.min(256 * MIB, HEAP / 32);
+
+    /** The last results of Consul's queries for keys. */
+    public static final long FOLLOWED_KEY_BYTES = HEAP / 16;
+
+    /** The keys of one answer. Eight such reads may run at a time. */
+    public static final int MAX_KEY_READ_BYTES = (int) Math.min(64 * MIB, HEAP / 128);
+
+    /** The recent events of all shared watches, for clients that are slightly behind. */
+    public static final long WATCH_HISTORY_BYTES = Math.min(32 * MIB, HEAP / 16);
+
+    /** The default limit for the copy of one link, and for that of one followed prefix. A reload briefly has two. */
+    public static final long COPY_BYTES = Math.min(64 * MIB, HEAP / 16);
+
+    /** The changes that a link has received and not written yet. */
+    public static final int LINK_FEED_BYTES = (int) Math.min(16 * MIB, HEAP / 32);
+
+    /** An idle connection to Consul's or Eureka's API. */
+    public static final int HTTP_CONNECTION_BYTES = 12 << 10;
+
+    /** The connections to Consul's and Eureka's API with their requests and unread answers. */
+    public static final long HTTP_BYTES = HEAP / 2;
+
+    /** One connection to the etcd endpoint gets less of this than a member gives the agent, so it can't use that up. */
+    private static final long CALL_BYTES = 96 * MIB;
+
+    private final HeapBudget budget = new HeapBudget(CAPACITY);
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("memory", true));
+
+    /** Starts to keep the pool within what the copies and caches leave. */
+    public AgentMemoryPlan() {
+        long caches = REGISTRATION_BYTES
+                + EUREKA_CHANGE_BYTES
+                + ANSWER_CACHE_BYTES
+                + FOLLOWED_KEY_BYTES
+                + WATCH_HISTORY_BYTES;
+        HeapBudget.require(
+                RUNTIME_BYTES + REGISTRY_BYTES + caches + COPY_BYTES + LINK_FEED_BYTES < CAPACITY,
+                "the registry, the caches and one link must leave clients a pool");
+        HeapBudget.require(2 * MAX_ANSWER_BYTES <= ANSWER_CACHE_BYTES + 1, "the largest answer must be cached");
+        HeapBudget.require(MAX_KEY_READ_BYTES < FOLLOWED_KEY_BYTES, "the largest read of keys must be followed");
+        budget.reserve("runtime", RUNTIME_BYTES);
+        long millis = HeapBudget.REBALANCE_INTERVAL.toMillis();
+        Future<?> unused = timer.scheduleWithFixedDelay(budget::rebalance, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** The owner of a copy or a cache reports its use here. */
+    public HeapBudget budget() {
+        return budget;
+    }
+
+    /** @param hasFronts whether Consul's or Eureka's API keeps each instance in its own form, too */
+    public CatalogBudget registry(boolean hasFronts) {
+        int forms = hasFronts ? 2 : 1;
+        CatalogBudget records = CatalogBudget.ofTotal(REGISTRY_BYTES / forms);
+        budget.measure("registry", REGISTRY_BYTES, () -> forms * records.usedBytes());
+        return records;
+    }
+
+    public FairBudget httpConnections() {
+        return budget.share("http-connections", HTTP_BYTES);
+    }
+
+    /** The keys that were read for answers that wait to be rendered. */
+    public FairBudget waitingAnswers() {
+        return budget.share("waiting-answers", HEAP / 8);
+    }
+
+    /** The connections to the etcd endpoint, and their calls that have not been admitted yet. */
+    public FairBudget endpointConnections() {
+        return budget.share("endpoint-connections", HEAP / 4);
+    }
+
+    /** The open calls of the etcd endpoint with their requests; enough for several of the largest. */
+    public FairBudget endpointCalls(int maxRequestBytes) {
+        return budget.share("endpoint-calls", Math.min(HEAP / 3, Math.max(CALL_BYTES, 6L * maxRequestBytes)));
+    }
+
+    /** Responses and events that are arriving from the cluster, or wait for their turn. */
+    public FairBudget endpointResponses() {
+        return budget.share("endpoint-responses", HEAP / 4);
+    }
+
+    /** Unread responses of streams. They are in direct memory, whose default limit is the size of the heap. */
+    public FairBudget endpointBuffers() {
+        return new FairBudget(Math.min(HEAP / 4, 4 * CALL_BYTES));
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,112 @@
+package dev.pharos.kvstore.operations;
+
+import com.google.protobuf.ByteString;
+import dev.pharos.kvstore.auth.Access;
+import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.auth.Caller;
+import dev.pharos.kvstore.model.RangeQuery;
+import dev.pharos.kvstore.quota.RequestedChanges;
+import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
+import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Rejects writes to the keys that a link has copied from another site, and names their home. The link's own
+ * transactions have a condition on its election, and a user who may take part in that election. Keys below {@code
+ * sites/NAME/} are ordinary keys unless a link of that name exists.
+ */
+public final class CopyGuard {
+    private static final KeyRange ALL_COPIES = rangeOf(SiteKeys.COPIES);
+
+    /** Bounds the work for one request. */
+    private static final int MAX_SITES = 64;
+
+    private CopyGuard() {}
+
+    /** Throws the status for the client if a command changes a copy. */
+    static void check(
+            MemberContext member, Caller caller, InternalRaftRequestOrBuilder command, RequestedChanges changes) {
+        for (SiteKeys site : changedCopies(member, changes)) {
+            if (!isOfLink(member, caller, command, site)) {
+                throw readOnly(site).asRuntimeException();
+            }
+        }
+    }
+
+    /** Explains a denied request if it changes a copy. The home of the copy helps more than advice about grants. */
+    public static Optional<Status> explain(MemberContext member, Rpc rpc, Object request) {
+        return changedCopies(member, RequestedChanges.of(rpc, request)).stream()
+                .findFirst()
+                .map(CopyGuard::readOnly);
+    }
+
+    private static Status readOnly(SiteKeys site) {
+        return Status.PERMISSION_DENIED.withDescription("the keys below " + site.copyPrefix()
+                + " are read-only copies; change them in their home, the site " + site.site()
+                + ", where they don't have this prefix");
+    }
+
+    private static List<SiteKeys> changedCopies(MemberContext member, RequestedChanges changes) {
+        List<KeyRange> writes = new ArrayList<>(changes.deletions());
+        for (PutRequest put : changes.puts()) {
+            writes.add(KeyRange.from(put.getKey(), ByteString.EMPTY));
+        }
+        writes.removeIf(write -> !ALL_COPIES.intersects(write));
+        return writes.isEmpty()
+                ? List.of()
+                : linkedSites(member).stream()
+                        .filter(site -> changesCopy(writes, site))
+                        .toList();
+    }
+
+    private static boolean isOfLink(
+            MemberContext member, Caller caller, InternalRaftRequestOrBuilder command, SiteKeys site) {
+        if (command.getTxn().getCompareCount() == 0) {
+            return false;
+        }
+        Bytes leaderKey = Bytes.fromByteString(command.getTxn().getCompare(0).getKey());
+        AuthState auth = member.auth();
+        return leaderKey.startsWith(Bytes.fromUtf8(site.electionPrefix()))
+                && (!auth.isEnabled()
+                        || auth.permissionsOf(caller.identify(auth).user())
+                                .allows(Access.WRITE, KeyRange.single(leaderKey)));
+    }
+
+    private static boolean changesCopy(List<KeyRange> writes, SiteKeys site) {
+        KeyRange copy = rangeOf(site.copyPrefix());
+        KeyRange ofLinks = rangeOf(site.privatePrefix());
+        return writes.stream().anyMatch(write -> copy.intersects(write) && !ofLinks.covers(write));
+    }
+
+    /** Reads one key for each site. */
+    private static List<SiteKeys> linkedSites(MemberContext member) {
+        List<SiteKeys> sites = new ArrayList<>();
+        KeyRange rest = rangeOf(SiteKeys.LINKS);
+        for (int i = 0; i < MAX_SITES; i++) {
+            RangeQuery first = RangeQuery.of(rest)
+                    .withContent(RangeQuery.Content.KEYS_ONLY)
+                    .withLimit(1);
+            var found = member.store().view().range(first).kvs();
+            if (found.isEmpty()) {
+                break;
+            }
+            String name = found.get(0).key().toUtf8().split("/", 3)[1];
+            if (SiteKeys.isName(name)) {
+                sites.add(new SiteKeys(name));
+            }
+            rest = KeyRange.from(rangeOf(SiteKeys.LINKS + name + "/").rangeEnd(), rest.rangeEnd());
+        }
+        return sites;
+    }
+
+    private static KeyRange rangeOf(String prefix) {
+        return KeyRange.prefix(Bytes.fromUtf8(prefix));
+    }
+}

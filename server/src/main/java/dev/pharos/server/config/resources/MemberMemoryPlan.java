@@ -1,0 +1,286 @@
+package dev.pharos.server.config.resources;
+
+import static dev.pharos.wire.internal.budget.HeapBudget.require;
+
+import dev.pharos.kvstore.mvcc.StoreOptions;
+import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.ResponseMemoryBudget;
+import dev.pharos.raft.model.RaftOptions.Flow;
+import dev.pharos.server.config.ServerStartException;
+import dev.pharos.server.network.ResponseLimits;
+import dev.pharos.server.network.limits.ReceiveBudget;
+import dev.pharos.server.network.limits.ReceiveLimits;
+import dev.pharos.wire.internal.Multiplexing;
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.wire.internal.budget.HeapBudget;
+import dev.pharos.wire.internal.budget.Tenant;
+import io.netty.util.internal.PlatformDependent;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Divides the heap of a member. Every limit that depends on the size of the heap is in this file, with its reason.
+ *
+ * <p>The <em>state</em> of a member arrives through the Raft log, so the member cannot refuse it. Its limits together
+ * fit into the budget, which the constructor checks. Whatever the state does not use at the moment is the pool from which
+ * <em>clients</em> draw; see {@link HeapBudget}. An empty member can therefore hold many more calls and connections than
+ * a full one. Each method that returns a {@link FairBudget} declares a part of the plan, so call it once.
+ */
+public final class MemberMemoryPlan {
+    private static final long MIB = 1 << 20;
+
+    /** The smallest heap in which the full state leaves clients a pool. */
+    private static final long MIN_HEAP_BYTES = 96 * MIB;
+
+    /** Enough for the calls of a few dozen small tenants. */
+    private static final long MIN_POOL_BYTES = 4 * MIB;
+
+    /** What an idle member uses: classes, metrics, the buffers of the log and of the store, and log lines. */
+    private static final long RUNTIME_BYTES = 20 * MIB;
+
+    /** The limit of etcd's members for one message. */
+    private static final long MAX_PEER_MESSAGE_BYTES = 512 * MIB;
+
+    private static final long MIN_PEER_MESSAGE_BYTES = 16 * MIB;
+
+    private final long heapBytes;
+    private final long maxMessageBytes;
+    private final HeapBudget budget;
+
+    /**
+     * Divides the heap of this process.
+     *
+     * @param maxMessageBytes the largest message that a client may send
+     * @throws ServerStartException if the heap is too small for a member under load
+     */
+    public MemberMemoryPlan(int maxMessageBytes) {
+        this(HeapBudget.heapBytes(), maxMessageBytes);
+    }
+
+    MemberMemoryPlan(long heapBytes, int maxMessageBytes) {
+        if (heapBytes < MIN_HEAP_BYTES) {
+            throw new ServerStartException("the heap may grow to " + heapBytes / MIB
+                    + " MiB, and a member needs at least " + MIN_HEAP_BYTES / MIB
+                    + "; raise PHAROS_HEAP, or leave it out: the default fits the machine");
+        }
+        this.heapBytes = heapBytes;
+        this.maxMessageBytes = maxMessageBytes;
+        this.budget = new HeapBudget(capacityBytes());
+        budget.reserve("runtime", RUNTIME_BYTES);
+        budget.reserve("recent-events", recentEventBytes());
+
+        StoreOptions.Memory store = store();
+        long state = RUNTIME_BYTES
+                + recentEventBytes()
+                + keyBytes()
+                + logBytes()
+                + userBytes()
+                + tokenBytes()
+                + store.oldIndexBytes()
+                + store.v2CacheBytes();
+        require(state + MIN_POOL_BYTES <= capacityBytes(), "the full state must leave clients a pool");
+        require(
+                new FairBudget(heapShareOfCalls()).maxChargeBytes() < store.txnReadBytes(),
+                "a response that was admitted must not be dropped when its transaction is applied");
+        require(
+                raftFlow().maxApplyingBytes() <= raftFlow().maxUnappliedBytes(),
+                "a follower must accept the entries that it can apply at once");
+        require(
+                Multiplexing.MAX_CLAIM_BYTES < ResponseMemoryBudget.UNCOUNTED_BYTES,
+                "the items of a claim must be sent without a reservation");
+    }
+
+    /** The rest is for the garbage collector, which also loses a part of each region to large arrays. */
+    private long capacityBytes() {
+        return heapBytes / 100 * 85;
+    }
+
+    public HeapBudget budget() {
+        return budget;
+    }
+
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    // The state
+
+    /** Starts to measure the state. The member must have opened its store. */
+    public void measure(MemberContext member) {
+        budget.measure(
+                "keys",
+                keyBytes(),
+                () -> member.store().indexBytes() + member.applied().leases().heapBytes());
+        budget.measure(
+                "old-indexes", store().oldIndexBytes(), () -> member.store().oldIndexBytes());
+        budget.measure("raft-log", logBytes(), () -> member.status().logBytes());
+        budget.measure(
+                "v2-cache", store().v2CacheBytes(), () -> member.applied().v2().cacheBytes());
+        budget.measure("users", userBytes(), () -> member.auth().heapBytes());
+    }
+
+    /** The key index and the leases. Changing all keys at once briefly creates a second index beside the old one. */
+    public long keyBytes() {
+        return heapBytes / 4;
+    }
+
+    /** Old indexes let clients read long ranges in pages. A transaction may read more than any admitted estimate. */
+    StoreOptions.Memory store() {
+        return new StoreOptions.Memory(heapBytes / 16, heapBytes / 32, heapBytes / 3);
+    }
+
+    /** The newest events serve watchers that are slightly behind without reading from disk. */
+    long recentEventBytes() {
+        return heapBytes / 12;
+    }
+
+    /** The events of one revision that are read for watchers, such as the deletion of all keys. Held only briefly. */
+    long revisionBytes() {
+        return heapBytes / 4;
+    }
+
+    /** A snapshot is due after this many bytes of the log. Frequent snapshots cost flushes of the store. */
+    public long snapshotEveryBytes() {
+        return Math.min(heapBytes / 12, (heapBytes - 48 * MIB) / 10);
+    }
+
+    /**
+     * The entries since the last snapshot, and as many before it for followers that lag. Under overload, the entries
+     * that are not applied yet come on top, up to the limits of {@link #raftFlow}, and reduce the pool.
+     */
+    private long logBytes() {
+        return 2 * snapshotEveryBytes();
+    }
+
+    /** Proposals that are not applied yet; enough for two of the largest requests. Their calls are charged for them. */
+    long pendingProposalBytes() {
+        return Math.max(heapBytes / 5, 2 * maxMessageBytes);
+    }
+
+    /** The entries that are on their way to a follower, not committed, being applied, and waiting to be applied. */
+    public Flow raftFlow() {
+        long inflight = Math.max(8 * MIB, heapBytes / 16);
+        long applying = Math.max(4 * MIB, heapBytes / 32);
+        return new Flow(MIB / 2, 512, inflight, heapBytes / 5, applying, heapBytes / 10);
+    }
+
+    /** With the default heap, this is enough for more than 10,000 users with a role each. */
+    public long userBytes() {
+        return Math.min(12 * MIB, heapBytes / 32);
+    }
+
+    /** Simple tokens. A client whose token is evicted logs in again. */
+    public long tokenBytes() {
+        return heapBytes / 32;
+    }
+
+    // What clients draw from the pool
+
+    /** Open connections. One that is idle takes about 10 KiB, or 18 KiB with TLS. */
+    FairBudget connections() {
+        return budget.share("connections", connectionBytes());
+    }
+
+    long connectionBytes() {
+        return heapBytes / 2;
+    }
+
+    /** Open calls with their requests, watchers and large responses. One tenant gets about a third of the heap. */
+    public FairBudget calls(Consumer<Tenant> onRefusal) {
+        return budget.share("calls", Math.max(heapShareOfCalls(), 10 * maxMessageBytes), onRefusal);
+    }
+
+    private long heapShareOfCalls() {
+        return heapBytes / 32 * 17;
+    }
+
+    /** Responses of up to 64 KiB have their own limit, so that large ones cannot block them. */
+    public FairBudget smallResponses() {
+        return budget.share("small-responses", heapBytes / 20);
+    }
+
+    /** The calls in multiplexed streams that wait to be started, and their responses. */
+    public FairBudget multiplexedCalls() {
+        return budget.share("multiplexed-calls", heapBytes / 16);
+    }
+
+    /** Rejected calls whose clients have not read the rejection. */
+    private FairBudget rejectedCalls() {
+        return budget.share("rejected-calls", heapBytes / 16);
+    }
+
+    /** Incomplete requests and TLS handshakes of all clients; enough for two of the largest requests. */
+    public ReceiveBudget incompleteRequests(LongConsumer onRefusal) {
+        return new ReceiveBudget(
+                budget.share("incomplete-requests", Math.max(heapBytes / 6, 2 * maxMessageBytes)), onRefusal);
+    }
+
+    /**
+     * Incomplete messages of other members; enough for two of the largest. A Raft message contains a request that
+     * another member has accepted, whose limit isn't known here, so its limit is what this member has memory for.
+     */
+    public ReceiveLimits peerMessages(LongConsumer onRefusal) {
+        long affordable = Math.min(MAX_PEER_MESSAGE_BYTES, heapBytes / 8);
+        long largest = Math.max(Math.max(MIN_PEER_MESSAGE_BYTES, maxMessageBytes), affordable);
+        return new ReceiveLimits(
+                (int) largest, new ReceiveBudget(budget.share("peer-messages", 2 * largest), onRefusal));
+    }
+
+    /** Logins in progress, also those whose clients have given up: 10,000 from one address. */
+    public FairBudget logins() {
+        return budget.share("logins", 32 * MIB);
+    }
+
+    /** Writes of the v2 API that wait to be applied, and events that wait to be encoded. */
+    public FairBudget v2Requests() {
+        return budget.share("v2-requests", v2Bytes());
+    }
+
+    /** Responses of the v2 API that clients have not read yet. */
+    public ReceiveBudget v2Responses() {
+        return new ReceiveBudget(budget.share("v2-responses", v2Bytes()), bytes -> {});
+    }
+
+    /** Enough for the largest key with its previous value as JSON. */
+    private long v2Bytes() {
+        return Math.max(16 * MIB, heapBytes / 8);
+    }
+
+    /** The open pages of the console. One tenant gets enough for 4,000. */
+    public FairBudget consoleStreams() {
+        return budget.share("console-streams", 24 * MIB);
+    }
+
+    /** What is decoded and built while pages are rendered. */
+    public FairBudget consoleRenderings() {
+        return budget.share("console-renderings", Math.max(24 * MIB, heapBytes / 8));
+    }
+
+    /** Requests that wait for a thread of the console, or for the one of Prometheus' discovery. */
+    public FairBudget waitingPages(String client) {
+        return budget.share(client + "-requests", 8 * MIB);
+    }
+
+    /** Responses that browsers, or Prometheus, have not read yet; enough for two of the largest pages. */
+    public FairBudget unreadPages(String client) {
+        return budget.share(client + "-responses", Math.max(16 * MIB, heapBytes / 32));
+    }
+
+    // Direct memory, which is outside the heap and its budget. These limits leave an eighth for Netty's own buffers.
+
+    /** Long responses, which are read from the store while they are sent. */
+    public ResponseLimits responses(FairExecutor readers) {
+        return new ResponseLimits(readers, new FairBudget(PlatformDependent.maxDirectMemory() / 2), rejectedCalls());
+    }
+
+    /** Unread responses of streams. */
+    public FairBudget streamBuffers() {
+        return new FairBudget(PlatformDependent.maxDirectMemory() / 4);
+    }
+
+    /** Unread responses of multiplexed streams, which must continue while a tenant doesn't read its watches. */
+    public FairBudget multiplexBuffers() {
+        return new FairBudget(PlatformDependent.maxDirectMemory() / 8);
+    }
+}

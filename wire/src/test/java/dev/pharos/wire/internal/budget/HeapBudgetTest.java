@@ -1,0 +1,79 @@
+package dev.pharos.wire.internal.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.pharos.wire.internal.budget.FairBudget.Account;
+import dev.pharos.wire.value.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class HeapBudgetTest {
+    private static final long MIB = 1 << 20;
+
+    private final HeapBudget heap = new HeapBudget(64 * MIB);
+    private final AtomicLong keyBytes = new AtomicLong();
+    private final List<FairBudget> parts = List.of(heap.share("calls", 60 * MIB), heap.share("pages", 60 * MIB));
+    private final List<String> evicted = new ArrayList<>();
+    private final List<Account> dying = new ArrayList<>();
+
+    /** Opens accounts of 64 KiB until one is rejected, or until there are enough. */
+    private int fill(String user, FairBudget part, int limit) {
+        for (int count = 0; count < limit; count++) {
+            Account account = part.open(new Tenant(Tenant.Kind.USER, user));
+            account.evictableBy(() -> {
+                evicted.add(user);
+                dying.add(account);
+            });
+            if (!account.tryCharge(64 << 10)) {
+                return count;
+            }
+        }
+        return limit;
+    }
+
+    private long total() {
+        return heap.parts().get(0).usedBytes().getAsLong();
+    }
+
+    @Test
+    void the_parts_together_stay_within_the_capacity_and_leave_room_for_a_small_tenant() {
+        for (int tenant = 0; tenant < 20; tenant++) {
+            for (FairBudget part : parts) {
+                fill("greedy" + tenant, part, Integer.MAX_VALUE);
+            }
+        }
+
+        assertThat(total()).isBetween(56 * MIB, 64 * MIB);
+        assertThat(parts.get(0).open(new Tenant(Tenant.Kind.USER, "modest")).tryCharge(16 << 10))
+                .isTrue();
+    }
+
+    @Test
+    void growing_state_evicts_the_largest_tenant_once_and_spares_the_small_one() {
+        heap.measure("keys", 40 * MIB, keyBytes::get);
+        fill("modest", parts.get(0), 16);
+        parts.forEach(part -> fill("greedy", part, Integer.MAX_VALUE));
+        heap.rebalance();
+        assertThat(evicted).isEmpty();
+
+        keyBytes.set(40 * MIB);
+        heap.rebalance();
+        int firstRound = evicted.size();
+        heap.rebalance();
+        dying.forEach(Account::close);
+
+        assertThat(evicted).hasSize(firstRound).containsOnly("greedy");
+        assertThat(total()).isBetween(56 * MIB, 64 * MIB);
+    }
+
+    @Test
+    void json_is_charged_for_its_values_and_not_only_for_its_length() {
+        String text = "\"" + "x".repeat(2000) + "\"";
+        String list = "[" + "1,".repeat(1000) + "]";
+
+        assertThat(JsonSize.heapBytes(Bytes.fromUtf8(list)))
+                .isGreaterThan(20 * JsonSize.heapBytes(Bytes.fromUtf8(text)));
+    }
+}
