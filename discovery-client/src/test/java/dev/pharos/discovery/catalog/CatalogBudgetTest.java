@@ -70,11 +70,12 @@ final class CatalogBudgetTest {
 
     private static void await(ServiceCatalog catalog, Predicate<ServiceCatalog> condition) {
         CompletableFuture<Void> reached = new CompletableFuture<>();
-        try (Subscription unused = catalog.addListener(update -> {
+        Subscription subscription = catalog.addListener(update -> {
             if (condition.test(catalog)) {
                 reached.complete(null);
             }
-        })) {
+        });
+        try (subscription) {
             reached.orTimeout(1, TimeUnit.MINUTES).join();
         }
     }

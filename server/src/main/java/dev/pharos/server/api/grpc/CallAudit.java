@@ -1,5 +1,7 @@
 package dev.pharos.server.api.grpc;
 
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import dev.pharos.wire.proto.authpb.Permission;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
@@ -144,6 +146,12 @@ final class CallAudit implements Rpc.Footprint {
     }
 
     private void collect(MessageOrBuilder request) {
+        // Grants name keys without using them.
+        if (request instanceof Permission granted) {
+            writeKeys(KeyRange.from(granted.getKey(), granted.getRangeEnd()));
+        } else if (request instanceof AuthRoleRevokePermissionRequest revoked) {
+            writeKeys(KeyRange.from(revoked.getKey(), revoked.getRangeEnd()));
+        }
         for (FieldDescriptor field : request.getDescriptorForType().getFields()) {
             // The first constant of an enum, such as READ, means something although protobuf treats it as not set.
             if (!field.isRepeated()

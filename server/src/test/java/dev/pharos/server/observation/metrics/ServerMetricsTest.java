@@ -1,5 +1,6 @@
 package dev.pharos.server.observation.metrics;
 
+import dev.pharos.wire.internal.budget.HeapBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -68,6 +69,7 @@ final class ServerMetricsTest {
     private void useEveryLabel() {
         metrics.serverInfo().version("3.6.1");
         metrics.serverInfo().memberId(-2);
+        metrics.serverInfo().memoryPart(new HeapBudget.Part("keys", false, 2, () -> 1));
         metrics.serverInfo().clusterVersion("3.5");
         metrics.serverInfo().clusterVersion("3.6");
         metrics.serverInfo().featureOn("LeaseCheckpoint", "ALPHA");
