@@ -44,7 +44,7 @@ final class ConsulTest {
         cluster = LocalCluster.start(folder.resolve("server"));
         client = Client.connect(cluster.endpoint());
         agent = TestAgent.in(folder);
-        running = agent.start(cluster.endpoint(), CONSUL.flag(), EUREKA.flag());
+        running = agent.start(cluster.endpoint(), "--allow-check-hosts=127.0.0.1", CONSUL.flag(), EUREKA.flag());
         await(() -> CONSUL.get("catalog/services?consistent").json());
     }
 

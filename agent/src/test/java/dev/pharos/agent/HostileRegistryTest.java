@@ -68,6 +68,9 @@ final class HostileRegistryTest {
                 .collect(Collectors.joining(","));
         String origin = "{\"consul\":{\"Service\":{\"Name\":\"checks\",\"Tags\":[\"" + "x".repeat(25_000)
                 + "\"]},\"Checks\":[" + checks + "]}}";
+        for (int i = 0; i < 100; i++) {
+            direct.put("discovery/a-large/instances/" + i, "x".repeat(1_400_000));
+        }
         putMany("discovery/tags/instances/", 200, "{host:h,ports:{http:80},tags:" + tags + "}");
         putMany(
                 "discovery/escapes/instances/",
@@ -77,6 +80,11 @@ final class HostileRegistryTest {
         direct.put("discovery/payments/instances/a", TestSite.instance("10.0.0.1"));
 
         agent.awaitAnswer("payments.service.pharos", Type.A, "10.0.0.1");
+        process.destroyForcibly().waitFor();
+        direct.put("discovery/payments/instances/a", TestSite.instance("10.0.0.3"));
+        process = agent.startProcess(cluster.endpoint(), CONSUL.flag(), EUREKA.flag());
+
+        agent.awaitAnswer("payments.service.pharos", Type.A, "10.0.0.3");
         ApiClient.Answer all = CONSUL.get("health/state/any?consistent");
         assertThat(all.at("ServiceName")).contains("payments");
         assertThat(all.headers().firstValue("X-Pharos-Truncated")).isPresent();
@@ -84,6 +92,18 @@ final class HostileRegistryTest {
         assertThat(metric("truncated_services")).isGreaterThanOrEqualTo(2);
         assertThat(metric("memory_bytes{part=\"registry\"}"))
                 .isLessThan(metric("memory_limit_bytes{part=\"registry\"}"));
+    }
+
+    @Test
+    void registrations_are_charged_for_their_checks() {
+        String registration =
+                "{'Name':'headers','ID':'i%d','Check':{'TTL':'1h','Header':[" + "{},".repeat(5000) + "{}]}}";
+
+        assertThat(IntStream.range(0, 30)
+                        .map(i -> CONSUL.send("PUT", "agent/service/register", registration.formatted(i))
+                                .status()))
+                .startsWith(200)
+                .endsWith(429);
     }
 
     @Test

@@ -104,6 +104,8 @@ final class RegistrationOwnersTest {
         assertThat(as("root").get("health/state/critical").at("ServiceID")).containsExactly("first/evil");
         assertThat(as("root").send("PUT", "agent/service/deregister/first", "").status())
                 .isEqualTo(409);
+        assertThat(as("root").get("agent/health/service/name/payments").at("Service.ID"))
+                .containsExactly("first/payments", "second/payments");
 
         as("evil").put("agent/service/deregister/first", "");
         await(() -> assertThat(stored("evil")).containsExactly("box:second"));
@@ -187,6 +189,15 @@ final class RegistrationOwnersTest {
                         taken -> assertThat(taken).contains("\"up\"", ":2}"),
                         draining -> assertThat(draining).contains("\"draining\"", ":2}"));
         await(() -> assertThat(stored("checked")).doesNotContain("box:moved"));
+    }
+
+    @Test
+    void a_check_does_not_reveal_what_its_address_responds() {
+        String url = cluster.clientUrl() + "/no-such-page";
+        as("checked").put(REGISTER, "{'Name':'checked','ID':'curious','Check':{'HTTP':'" + url + "','Interval':'1s'}}");
+
+        await(() -> assertThat(as("checked").get("agent/checks").body()).contains("\"Output\":\"answer 404\""));
+        as("checked").put("agent/service/deregister/curious", "");
     }
 
     @Test

@@ -3,6 +3,9 @@ package dev.pharos.agent.consul;
 import static dev.pharos.agent.front.JsonBuilder.object;
 import static dev.pharos.agent.front.RefusedException.require;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.consul.LocalServices.Entry;
@@ -22,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -218,21 +220,21 @@ final class AgentEndpoints {
                 .build();
     }
 
-    /** Of several registrations with the same ID, a caller sees its own. */
+    /** If several registrations have an ID, those of other users than the caller are shown as {@code ID/SERVICE}. */
     private Stream<Entry> readable(ConsulRequest call) {
-        Map<String, Entry> byId = new TreeMap<>();
-        for (Entry entry : local.entries()) {
-            if (entry.service() == null
-                    || call.user()
-                            .rights()
-                            .mayRead(keys.servicePrefix(entry.key().name()))) {
-                byId.merge(
-                        entry.key().id(),
-                        entry,
-                        (first, next) -> next.owner().equals(call.user().name()) ? next : first);
-            }
-        }
-        return byId.values().stream();
+        List<Entry> entries = local.entries().stream()
+                .filter(entry -> entry.service() == null
+                        || call.user()
+                                .rights()
+                                .mayRead(keys.servicePrefix(entry.key().name())))
+                .toList();
+        Multiset<String> ids = HashMultiset.create(
+                Lists.transform(entries, entry -> entry.key().id()));
+        return entries.stream()
+                .map(entry -> ids.count(entry.key().id()) == 1
+                                || entry.owner().equals(call.user().name())
+                        ? entry
+                        : new Entry(serviceOf(entry).qualified(), entry.checks(), entry.token()));
     }
 
     private Stream<Entry> services(ConsulRequest call) {

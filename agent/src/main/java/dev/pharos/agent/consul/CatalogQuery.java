@@ -139,7 +139,11 @@ final class CatalogQuery {
                 .allMatch(pair -> pair.matches("consul-network-segment:?"));
         List<Entry> entries = hasNodes ? entries(state).sorted(ORDER).toList() : List.of();
         if (kind.isOfOneService()) {
-            return answer(entries, hasNodes, state);
+            IndexedCatalog.Service service = state.services().get(GuardedView.fold(call.argument()));
+            Reply reply = answer(entries, hasNodes, state);
+            return service != null && service.isTruncated() && !entries.isEmpty()
+                    ? AnswerWriter.markTruncated(reply, 1)
+                    : reply;
         }
         return AnswerWriter.renderTruncating(
                 entries,

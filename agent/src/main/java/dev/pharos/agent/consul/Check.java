@@ -30,7 +30,7 @@ record Check(String id, String name, String notes, String type, Health health, S
     static final Pattern RESERVED =
             Pattern.compile("(?s)serfHealth|_(node_maintenance|service_maintenance|of_node|override).*");
 
-    private static final int MAX_OUTPUT_LENGTH = 4096;
+    static final int MAX_OUTPUT_LENGTH = 4096;
 
     /** @param serviceId empty for the node */
     static Check maintenance(String serviceId, String reason) {

@@ -3,17 +3,20 @@ package dev.pharos.agent.consul;
 import static dev.pharos.agent.front.RefusedException.require;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.pharos.agent.front.JsonFields;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.discovery.health.HealthCheck;
 import dev.pharos.discovery.health.probe.GrpcProbe;
 import dev.pharos.discovery.health.probe.HttpProbe;
 import dev.pharos.discovery.health.probe.Probe;
+import dev.pharos.discovery.health.probe.ProbeResult;
 import dev.pharos.discovery.health.probe.TcpProbe;
 import dev.pharos.wire.internal.text.GoDuration;
 import io.grpc.TlsChannelCredentials;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,7 +45,7 @@ import javax.net.ssl.SSLContext;
  * @param probe what any other check calls
  * @param deregisterAfter zero for never
  */
-record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Target> probe, Duration deregisterAfter) {
+record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> probe, Duration deregisterAfter) {
     private static final List<String> TYPES = List.of("TTL", "HTTP", "TCP", "GRPC");
     private static final List<String> COMMANDS = List.of("Args", "ScriptArgs", "Script", "DockerContainerID", "Shell");
     private static final List<String> OTHER_TYPES = List.of("AliasService", "AliasNode", "H2PING", "UDP", "OSService");
@@ -60,9 +63,9 @@ record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Targ
      * What the agent calls for a check.
      *
      * @param onlyReads false for an HTTP request with a body, or with a method other than GET or HEAD
-     * @param check creates the check, given whether it may follow redirects
+     * @param check creates the check as a policy allows it
      */
-    record Target(String host, boolean onlyReads, Function<Boolean, HealthCheck> check) {
+    record Target(String host, boolean onlyReads, Function<CheckPolicy, HealthCheck> check) {
         private Target map(UnaryOperator<HealthCheck> change) {
             return new Target(host, onlyReads, check.andThen(change));
         }
@@ -70,7 +73,7 @@ record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Targ
 
     /** A check that never changes, such as that of maintenance. */
     static CheckDefinition fixed(Check state) {
-        return new CheckDefinition(state, new JsonObject(), Duration.ZERO, Optional.empty(), Duration.ZERO);
+        return new CheckDefinition(state, "{}", Duration.ZERO, Optional.empty(), Duration.ZERO);
     }
 
     /** Reads a check of a request. The id and the name count if it has none of its own. */
@@ -101,7 +104,7 @@ record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Targ
         Duration deregisterAfter = duration(fields, "DeregisterCriticalServiceAfter", Duration.ZERO);
         CheckDefinition check = new CheckDefinition(
                 state,
-                fields.json(),
+                fields.json().toString(),
                 ttl,
                 parseProbe(fields, type),
                 deregisterAfter.isZero()
@@ -171,19 +174,31 @@ record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Targ
             HttpRequest built = request.build();
             boolean isDirect = fields.flag("DisableRedirects");
             boolean trustsAll = fields.flag("TLSSkipVerify");
-            return new Target(
-                    built.uri().getHost().replaceAll("^\\[|]$", ""),
-                    List.of("GET", "HEAD").contains(built.method())
-                            && fields.text("Body").isEmpty(),
-                    mayRedirect -> HealthCheck.of(
-                            "http",
-                            HttpProbe.of(built)
-                                    .withClient(HTTP_CLIENTS.computeIfAbsent(
-                                            List.of(isDirect || !mayRedirect, trustsAll),
-                                            choices -> newHttpClient(choices.get(0), choices.get(1))))));
+            String host = built.uri().getHost().replaceAll("^\\[|]$", "");
+            boolean onlyReads = List.of("GET", "HEAD").contains(built.method())
+                    && fields.text("Body").isEmpty();
+            return new Target(host, onlyReads, policy -> {
+                HttpProbe probe = HttpProbe.of(built)
+                        .withClient(HTTP_CLIENTS.computeIfAbsent(
+                                List.of(isDirect || !policy.followsRedirects(), trustsAll),
+                                choices -> newHttpClient(choices.get(0), choices.get(1))));
+                Probe reported = policy.allows(host) ? probe : () -> withoutContent(probe);
+                return HealthCheck.of("http", reported);
+            });
         } catch (IllegalArgumentException invalid) {
             throw new RefusedException(
                     400, "Invalid check: its URL, method or headers can't be used: " + invalid.getMessage());
+        }
+    }
+
+    /** A service can name any address as its own, so it must not learn what that address responds. */
+    private static ProbeResult withoutContent(HttpProbe probe) throws InterruptedException {
+        try {
+            ProbeResult result = probe.check();
+            return new ProbeResult(result.health(), result.reason().replaceFirst("(?s)^(answer \\d+) .*", "$1"));
+        } catch (IOException | IllegalArgumentException malformed) {
+            return ProbeResult.failing(
+                    "no valid HTTP response: " + malformed.getClass().getSimpleName());
         }
     }
 
@@ -212,7 +227,7 @@ record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Targ
         Supplier<Probe> probe = type.equals("TCP")
                 ? () -> new TcpProbe(host, port)
                 : grpc(fields, host, port, Objects.requireNonNullElse(target.group(3), ""));
-        return new Target(host, true, mayRedirect -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get()));
+        return new Target(host, true, policy -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get()));
     }
 
     private static Supplier<Probe> grpc(JsonFields fields, String host, int port, String service) {
@@ -239,7 +254,7 @@ record CheckDefinition(Check state, JsonObject json, Duration ttl, Optional<Targ
 
     JsonObject toStored() {
         JsonObject stored = state.toStored();
-        stored.add("Definition", json);
+        stored.add("Definition", JsonParser.parseString(json));
         return stored;
     }
 

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 
 /**
  * Decides what the checks of Consul's API may call. A check sends requests from the agent's machine, so by default it may
- * only read from the address that its instance has published, and does not follow redirects.
+ * only read from the address that its instance has published, does not follow redirects, and does not report the body of
+ * a response.
  *
  * @param allowedHosts that checks may call with any request; {@code *} allows all hosts, and redirects
  */
@@ -17,6 +18,10 @@ public record CheckPolicy(Set<String> allowedHosts) {
         return allowedHosts.contains("*");
     }
 
+    boolean allows(String host) {
+        return followsRedirects() || allowedHosts.stream().anyMatch(host::equalsIgnoreCase);
+    }
+
     /**
      * Rejects a check that the policy does not allow.
      *
@@ -24,7 +29,7 @@ public record CheckPolicy(Set<String> allowedHosts) {
      * @param nodeHost the address of this machine. An instance that has it may also be checked over loopback
      */
     void require(CheckDefinition.Target target, String ownHost, String nodeHost) {
-        if (followsRedirects() || allowedHosts.stream().anyMatch(target.host()::equalsIgnoreCase)) {
+        if (allows(target.host())) {
             return;
         }
         String remedy = "; to allow it, start the agent with --allow-check-hosts " + target.host();

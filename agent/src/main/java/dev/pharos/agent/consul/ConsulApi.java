@@ -5,6 +5,7 @@ import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.JsonBuilder;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.agent.front.User;
+import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.program.HttpService;
 import dev.pharos.client.internal.program.HttpService.Reply;
@@ -84,6 +85,7 @@ public final class ConsulApi implements HttpService.Handler {
         this.local = local;
         this.parked = new ParkedQueries(front.loop());
         front.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
+        front.measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
         front.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
         Future<?> unused = front.loop()
                 .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);

@@ -107,6 +107,11 @@ record ConsulService(
         return meta;
     }
 
+    /** Returns this service with its name after its ID, for when another service has the same ID. */
+    ConsulService qualified() {
+        return with(id + "/" + name, address, weights);
+    }
+
     /** Returns the form in answers, which {@link #parse} also reads. */
     JsonObject toJson() {
         JsonObject json = object("ID", id)

@@ -357,7 +357,9 @@ final class FollowedKeys {
 
                                     @Override
                                     public void onEnd(CallFailedException reason) {
-                                        loop.schedule(Follower.this::restart, RETRY_SECONDS, TimeUnit.SECONDS);
+                                        if (!loop.isShutdown()) {
+                                            loop.schedule(Follower.this::restart, RETRY_SECONDS, TimeUnit.SECONDS);
+                                        }
                                     }
                                 });
             }

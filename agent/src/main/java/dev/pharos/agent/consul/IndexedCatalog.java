@@ -44,7 +44,7 @@ final class IndexedCatalog {
      * @param all with those of the other sites that get calls
      * @param own as they are without failover
      */
-    record Service(List<Entry> all, List<Entry> own, Indexes indexes) {}
+    record Service(List<Entry> all, List<Entry> own, Indexes indexes, boolean isTruncated) {}
 
     /**
      * An immutable state.
@@ -115,7 +115,7 @@ final class IndexedCatalog {
         boolean hasRemoval = isFirst;
         for (Map.Entry<String, List<ServiceSnapshot>> change : changed.entrySet()) {
             Service before =
-                    services.getOrDefault(change.getKey(), new Service(List.of(), List.of(), new Indexes(0, 0)));
+                    services.getOrDefault(change.getKey(), new Service(List.of(), List.of(), new Indexes(0, 0), false));
             Service after = update(before, change.getValue(), index);
             boolean isGone = after.all().isEmpty() && after.own().isEmpty();
             services.compute(change.getKey(), (name, same) -> isGone ? null : after);
@@ -163,17 +163,19 @@ final class IndexedCatalog {
                 spellings.stream().allMatch(snapshot -> snapshot.sites().isEmpty()) && before.own() == before.all()
                         ? all
                         : entries(spellings.stream().map(ServiceSnapshot::withoutFailover), before.own(), index);
-        Service after = new Service(all, own, before.indexes());
+        boolean isTruncated = spellings.stream().anyMatch(ServiceSnapshot::isTruncated);
+        Service after = new Service(all, own, before.indexes(), isTruncated);
         return new Service(
                 all,
                 own,
                 new Indexes(
-                        differs(before, after, shown -> shown)
+                        isTruncated != before.isTruncated() || differs(before, after, shown -> shown)
                                 ? index
                                 : before.indexes().health(),
                         differs(before, after, shown -> List.of(shown.node(), shown.service()))
                                 ? index
-                                : before.indexes().catalog()));
+                                : before.indexes().catalog()),
+                isTruncated);
     }
 
     private static boolean differs(Service before, Service after, Function<ConsulInstance, Object> part) {
@@ -220,10 +222,7 @@ final class IndexedCatalog {
     private ConsulInstance claim(ConsulInstance wanted, String name) {
         ConsulInstance shown = wanted;
         while (!claims.computeIfAbsent(placeOf(shown), free -> name).equals(name)) {
-            ConsulService service = shown.service();
-            String id = service.id() + "/" + name;
-            shown = new ConsulInstance(
-                    shown.node(), service.with(id, service.address(), service.weights()), shown.checks());
+            shown = new ConsulInstance(shown.node(), shown.service().qualified(), shown.checks());
         }
         return shown;
     }

@@ -5,7 +5,9 @@ import static dev.pharos.agent.front.JsonBuilder.object;
 import static dev.pharos.agent.front.RefusedException.require;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Table;
 import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
@@ -24,6 +26,7 @@ import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.discovery.health.probe.ProbeResult;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.budget.JsonSize;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -36,7 +39,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -46,6 +48,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -73,6 +76,9 @@ public final class LocalServices implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(LocalServices.class.getName());
     static final int MAX_CHECKS_OF_INSTANCE = 16;
+
+    /** They take longer than the rights of a user are cached, so the rights have been read at least twice. */
+    private static final int REVIEWS_UNTIL_DROP = 4;
 
     /** The instances of one service may use half of these, so its user can't take all. Each probe needs a thread. */
     private static final int MAX_INSTANCES = 10_000;
@@ -141,11 +147,19 @@ public final class LocalServices implements AutoCloseable {
             return service == null ? "" : service.name();
         }
 
-        /** Returns the size in bytes, without the checks' output. */
-        private int length() {
+        /** Returns the stored form without the checks' output. */
+        private Bytes bare() {
             Entry bare = change(all ->
                     all.replaceAll((id, check) -> check.with(check.state().with(Health.FAILING, ""))));
-            return toJson(bare).toString().getBytes(StandardCharsets.UTF_8).length;
+            return Bytes.fromUtf8(toJson(bare).toString());
+        }
+
+        /** A program reports the output of its TTL checks later, so they are charged for the longest one. */
+        private long heapBytes() {
+            long reporting = checks.values().stream()
+                    .filter(check -> !check.ttl().isZero())
+                    .count();
+            return JsonSize.heapBytes(bare()) + 2 * reporting * Check.MAX_OUTPUT_LENGTH;
         }
 
         private long probes() {
@@ -193,8 +207,10 @@ public final class LocalServices implements AutoCloseable {
     /** By the ID of the check, and then by its service. */
     private final Table<String, Key, Runner> runners = HashBasedTable.create();
 
-    /** The registrations whose owners lacked the permission at the last review. */
-    private final Set<Key> doubted = new HashSet<>();
+    /** Counts the reviews in a row at which the owner of a registration lacked the permission. */
+    private final Multiset<Key> doubted = HashMultiset.create();
+
+    private final Map<String, Long> bytesByName = new ConcurrentHashMap<>();
 
     /**
      * Registers the services of the last run again. Their checks start with their last states.
@@ -362,8 +378,7 @@ public final class LocalServices implements AutoCloseable {
                 next.checks().size() <= MAX_CHECKS_OF_INSTANCE,
                 "Invalid check: a service may have " + MAX_CHECKS_OF_INSTANCE);
         int maxLength = next.service == null ? MAX_NODE_STORED_LENGTH : MAX_STORED_LENGTH;
-        int length = next.length();
-        if (length > maxLength) {
+        if (next.bare().length() > maxLength) {
             throw new RefusedException(413, "it may have " + maxLength + " bytes, with all its checks");
         }
         if (next.service != null && !published.has(next.service)) {
@@ -378,12 +393,12 @@ public final class LocalServices implements AutoCloseable {
                     probes + probes(entry -> true),
                     MAX_PROBES);
         }
-        int growth = length - before.map(Entry::length).orElse(0);
+        long growth = next.heapBytes() - before.map(Entry::heapBytes).orElse(0L);
         if (next.service != null && growth > 0) {
             requireShare(
                     "bytes of registrations",
-                    growth + published.bytes(next.name()),
-                    growth + published.bytes(),
+                    growth + bytesByName.getOrDefault(next.name(), 0L),
+                    growth + heapBytes(),
                     AgentMemoryPlan.REGISTRATION_BYTES);
         }
     }
@@ -395,6 +410,18 @@ public final class LocalServices implements AutoCloseable {
                     "this agent takes " + limit + " " + what
                             + ", half of them for one service; deregister some, or use another agent");
         }
+    }
+
+    private void count(Entry entry, int sign) {
+        if (entry.service != null) {
+            bytesByName.merge(
+                    entry.name(), sign * entry.heapBytes(), (sum, more) -> sum + more == 0 ? null : sum + more);
+        }
+    }
+
+    /** Returns what all registrations take. Thread-safe. */
+    long heapBytes() {
+        return bytesByName.values().stream().mapToLong(bytes -> bytes).sum();
     }
 
     private long probes(Predicate<Entry> which) {
@@ -426,7 +453,9 @@ public final class LocalServices implements AutoCloseable {
     private CompletableFuture<?> apply(Entry next) {
         Key key = next.key();
         Entry before = entries.put(key, next);
+        count(next, 1);
         if (before != null) {
+            count(before, -1);
             before.checks().forEach((checkId, check) -> {
                 CheckDefinition now = next.checks().get(checkId);
                 if (now == null || !now.json().equals(check.json())) {
@@ -444,7 +473,7 @@ public final class LocalServices implements AutoCloseable {
     private Runner start(CheckKey key, CheckDefinition check) {
         Runner runner = new Runner(key);
         runner.monitor = check.probe()
-                .map(target -> target.check().apply(policy.followsRedirects()))
+                .map(target -> target.check().apply(policy))
                 .map(probe -> HealthMonitor.start(key.id(), FlapDampingOptions.disabled(), List.of(probe)));
         runner.monitor.ifPresent(monitor -> monitor.addListener(state -> thread.execute(() -> {
             if (runners.get(key.id(), key.service()) == runner) {
@@ -551,7 +580,8 @@ public final class LocalServices implements AutoCloseable {
             throw unsaved(failure);
         }
         entries.remove(key);
-        doubted.remove(key);
+        thread.schedule(() -> count(entry, -1), PublishedInstances.DRAIN_SECONDS, TimeUnit.SECONDS);
+        doubted.setCount(key, 0);
         entry.checks()
                 .keySet()
                 .forEach(check ->
@@ -568,7 +598,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /**
-     * Drops the registrations that a token no longer allows. That takes two reviews in a row, because an operator who
+     * Drops the registrations that a token no longer allows. That takes several reviews in a row, because an operator who
      * replaces a role may revoke the old one first.
      *
      * @param user empty if the cluster rejects the token
@@ -580,8 +610,8 @@ public final class LocalServices implements AutoCloseable {
                 .toList()) {
             Key key = entry.key();
             if (user.filter(owner -> owner.rights().mayWrite(keysOf(key))).isPresent()) {
-                doubted.remove(key);
-            } else if (!doubted.add(key)) {
+                doubted.setCount(key, 0);
+            } else if (doubted.add(key, 1) + 1 >= REVIEWS_UNTIL_DROP) {
                 hasDropped = true;
                 drop(
                         key,

@@ -48,7 +48,7 @@ final class PublishedInstances {
     private static final RegistrationOptions OPTIONS = new RegistrationOptions(
             Duration.ofSeconds(30), Duration.ZERO, IdConflictPolicy.TAKE_OVER, MissingPortPolicy.NO_PORT, List.of());
 
-    private static final long DRAIN_SECONDS = 2;
+    static final long DRAIN_SECONDS = 2;
     private static final long WRITE_SECONDS = 3;
 
     private final LocalServices.Clients clients;
@@ -64,7 +64,6 @@ final class PublishedInstances {
     private final Map<Key, Published> registrations = new ConcurrentHashMap<>();
 
     private final Map<Key, Future<?>> draining = new HashMap<>();
-    private final Map<Key, Integer> sizes = new HashMap<>();
 
     /** The registrations of each name, with those that are still being closed. */
     private final Map<String, Integer> counts = new HashMap<>();
@@ -122,18 +121,6 @@ final class PublishedInstances {
         return counts.values().stream().mapToInt(count -> count).sum();
     }
 
-    /** Returns about how large the registrations of a service are. */
-    long bytes(String name) {
-        return sizes.entrySet().stream()
-                .filter(each -> each.getKey().name().equals(name))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
-    }
-
-    long bytes() {
-        return sizes.values().stream().mapToLong(size -> size).sum();
-    }
-
     /** Thread-safe. */
     List<ServiceDefinitionFolder.Status> statuses() {
         return registrations.entrySet().stream()
@@ -151,7 +138,7 @@ final class PublishedInstances {
         ServiceInstance instance = next.toRegistry(
                 zone,
                 registration == null ? Instant.now() : registration.instance().registeredAt());
-        sizes.put(key, instance.attributes().origin().length());
+
         boolean hasOtherOwner =
                 before != null && (!before.owner().token.equals(token) || owners.get(token) != before.owner());
         if (registration == null || hasOtherOwner) {
@@ -209,7 +196,7 @@ final class PublishedInstances {
     private void close(Key key, Published published) {
         draining.remove(key);
         registrations.remove(key);
-        sizes.remove(key);
+
         closeLater(key, published);
     }
 

@@ -5,6 +5,7 @@ import dev.pharos.client.internal.program.HttpService.Reply;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ public final class AnswerWriter extends Writer {
     private static final long MAX_LENGTH = AgentMemoryPlan.MAX_ANSWER_BYTES;
     private static final int TOO_LARGE = 507;
 
-    /** What one service may take of a list that is too long otherwise. */
-    private static final long MAX_SERVICE_LENGTH = MAX_LENGTH / 8;
+    /** A list that is too long because of many ordinary services fails, so that clients keep the list that they have. */
+    private static final long MIN_TRUNCATED_LENGTH = MAX_LENGTH / 32;
 
     private final StringBuilder text = new StringBuilder();
 
@@ -36,31 +37,62 @@ public final class AnswerWriter extends Writer {
             Function<T, String> serviceOf,
             ToIntFunction<T> lengthOf,
             Function<List<T>, Reply> render) {
-        try {
-            return render.apply(instances);
-        } catch (RefusedException refused) {
-            if (refused.status() != TOO_LARGE) {
-                throw refused;
-            }
-        }
-        Map<String, Long> lengths = new HashMap<>();
+        List<T> kept = instances;
         Set<String> truncated = new TreeSet<>();
+        // The lengths are estimates, so a list that is still too long is cut further.
+        for (long room = MAX_LENGTH - MAX_LENGTH / 8; ; room /= 2) {
+            try {
+                Reply reply = render.apply(kept);
+                if (truncated.isEmpty()) {
+                    return reply;
+                }
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "a list is too long for the memory of the agent, and lacks instances of these services: {0}",
+                        truncated.stream().limit(10).toList());
+                return markTruncated(reply, truncated.size());
+            } catch (RefusedException refused) {
+                if (refused.status() != TOO_LARGE || room < MAX_LENGTH / 16) {
+                    throw refused;
+                }
+            }
+            kept = cut(kept, serviceOf, lengthOf, room, truncated);
+        }
+    }
+
+    /** Cuts all services to the greatest length at which they fit together, and notes those that were longer. */
+    private static <T> List<T> cut(
+            List<T> instances,
+            Function<T, String> serviceOf,
+            ToIntFunction<T> lengthOf,
+            long room,
+            Set<String> truncated) {
+        long[] lengths = instances.stream().mapToLong(lengthOf::applyAsInt).toArray();
+        Map<String, Long> sums = new HashMap<>();
+        long[] ends = new long[lengths.length];
+        Arrays.setAll(ends, i -> sums.merge(serviceOf.apply(instances.get(i)), lengths[i], Long::sum));
+        List<Long> ascending = sums.values().stream().sorted().toList();
+        long cap = Long.MAX_VALUE;
+        long left = room;
+        for (int i = 0; i < ascending.size() && cap == Long.MAX_VALUE; i++) {
+            long share = left / (ascending.size() - i);
+            cap = ascending.get(i) > share ? Math.max(share, MIN_TRUNCATED_LENGTH) : cap;
+            left -= ascending.get(i);
+        }
         List<T> kept = new ArrayList<>();
-        for (T instance : instances) {
-            String service = serviceOf.apply(instance);
-            if (!truncated.contains(service)
-                    && lengths.merge(service, (long) lengthOf.applyAsInt(instance), Long::sum) <= MAX_SERVICE_LENGTH) {
-                kept.add(instance);
+        for (int i = 0; i < ends.length; i++) {
+            if (ends[i] <= cap) {
+                kept.add(instances.get(i));
             } else {
-                truncated.add(service);
+                truncated.add(serviceOf.apply(instances.get(i)));
             }
         }
-        Reply reply = render.apply(kept);
-        LOG.log(
-                System.Logger.Level.WARNING,
-                "a list is too long for the memory of the agent, and lacks instances of these services: {0}",
-                truncated.stream().limit(10).toList());
-        return reply.with(Map.of("X-Pharos-Truncated", Integer.toString(truncated.size())));
+        return kept;
+    }
+
+    /** Tells the client that a response lacks instances of some services. */
+    public static Reply markTruncated(Reply reply, int services) {
+        return reply.with(Map.of("X-Pharos-Truncated", Integer.toString(services)));
     }
 
     @Override

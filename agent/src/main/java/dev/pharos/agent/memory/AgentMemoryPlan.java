@@ -27,10 +27,10 @@ public final class AgentMemoryPlan implements AutoCloseable {
     private static final long RUNTIME_BYTES = Math.min(16 * MIB, HEAP / 4);
 
     /** The records of all services of all sites, in all forms in which the agent keeps them. */
-    private static final long REGISTRY_BYTES = HEAP / 4;
+    private static final long REGISTRY_BYTES = HEAP / 100 * 42 - RUNTIME_BYTES;
 
-    /** The stored form of the registrations through Consul's API. They also count as records of the registry. */
-    public static final long REGISTRATION_BYTES = HEAP / 64;
+    /** The registrations through Consul's API with their checks. They also count as records of the registry. */
+    public static final long REGISTRATION_BYTES = HEAP / 16;
 
     /** The instances that have changed recently, for Eureka's delta. */
     public static final long EUREKA_CHANGE_BYTES = HEAP / 32;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a range of any size page by page, sorted by key. All pages show the state at the same revision. Only one page
- * is in memory: a hundred keys at first, then about 1 MiB.
+ * is in memory: about 1 MiB, and at most 4 MiB or one key.
  *
  * <pre>
  *   first page --more keys--&gt; RangeStream --not supported, or broken--&gt; one unary call for each page

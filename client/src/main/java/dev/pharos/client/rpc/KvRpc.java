@@ -58,6 +58,17 @@ public final class KvRpc {
         return channel.call(RpcRequest.idempotent(KVGrpc.getRangeMethod(), request, timeout));
     }
 
+    /**
+     * Reads a range, and fails without receiving a response that exceeds a limit.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<RangeResponse> range(RangeRequest request, Duration timeout, int maxResponseBytes) {
+        return channel.call(RpcRequest.idempotent(KVGrpc.getRangeMethod(), request, timeout)
+                .withMaxResponseBytes(maxResponseBytes));
+    }
+
     /** Streams a range in several messages. Supported by etcd since 3.7 and by Pharos. */
     public ResponseStream<RangeStreamResponse> rangeStream(RangeRequest request) {
         return ResponseStream.open(channel, KVGrpc.getRangeStreamMethod(), request, LeaderRequirement.NOT_REQUIRED);

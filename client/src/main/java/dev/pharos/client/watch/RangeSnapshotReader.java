@@ -17,7 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of a watch at a single revision, which the results contain. Thread-safe. */
 // The ignored futures are the last stages of their chains.
@@ -40,14 +41,12 @@ final class RangeSnapshotReader {
 
     /** Reads all keys page by page. Cancelling the future stops reading. */
     CompletableFuture<GetResult> read(Get request) {
-        return read(request, any -> true);
+        return new PagedRead(kv.scan(request), null).start();
     }
 
-    /** Reads all keys, and returns some of them. The count of the result includes the others. */
-    CompletableFuture<GetResult> read(Get request, Predicate<KeyValue> keeps) {
-        PagedRead read = new PagedRead(kv.scan(request), keeps);
-        read.readNext();
-        return read.result;
+    /** Passes all keys to a consumer. The result has only their revision and their count. */
+    CompletableFuture<GetResult> stream(Get request, Consumer<KeyValue> consumer) {
+        return new PagedRead(kv.scan(request), consumer).start();
     }
 
     /** Counts the keys at a revision; 0 for the current one. */
@@ -92,28 +91,37 @@ final class RangeSnapshotReader {
         private final List<KeyValue> pairs = new ArrayList<>();
         private final CompletableFuture<GetResult> result = new CompletableFuture<>();
 
-        private final Predicate<KeyValue> keeps;
+        private final Consumer<KeyValue> consumer;
         private long count;
 
-        PagedRead(Scan scan, Predicate<KeyValue> keeps) {
-            this.keeps = keeps;
+        PagedRead(Scan scan, @Nullable Consumer<KeyValue> consumer) {
             this.scan = scan;
+            this.consumer = consumer == null ? pairs::add : consumer;
+        }
+
+        CompletableFuture<GetResult> start() {
+            readNext();
+            return result;
         }
 
         void readNext() {
-            limiter.submit(scan::next).whenComplete((page, failure) -> {
-                if (failure != null) {
-                    result.completeExceptionally(failure);
-                } else if (page.isEmpty()) {
-                    result.complete(new GetResult(scan.revision(), pairs, count, false));
-                } else if (result.isDone()) {
-                    scan.close();
-                } else {
-                    count += page.size();
-                    page.stream().filter(keeps).forEach(pairs::add);
-                    readNext();
-                }
-            });
+            limiter.submit(scan::next)
+                    .thenAccept(page -> {
+                        if (page.isEmpty()) {
+                            result.complete(new GetResult(scan.revision(), pairs, count, false));
+                        } else if (result.isDone()) {
+                            scan.close();
+                        } else {
+                            count += page.size();
+                            page.forEach(consumer);
+                            readNext();
+                        }
+                    })
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            result.completeExceptionally(failure);
+                        }
+                    });
         }
     }
 }

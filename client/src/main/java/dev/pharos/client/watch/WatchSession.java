@@ -22,7 +22,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,15 +135,14 @@ final class WatchSession {
     }
 
     private void deliverSnapshot() {
-        Predicate<KeyValue> keeps = any -> true;
+        CompletableFuture<GetResult> state;
         if (listener instanceof SelectiveListener selective) {
             selective.onLoadStarted();
-            keeps = selective::keeps;
+            state = client.reader().stream(allKeys(), selective::onLoaded);
+        } else {
+            state = client.reader().read(allKeys());
         }
-        read(
-                client.reader().read(allKeys(), keeps),
-                this::deliverSnapshot,
-                failure -> retry(failure, this::deliverSnapshot));
+        read(state, this::deliverSnapshot, failure -> retry(failure, this::deliverSnapshot));
     }
 
     private void deliverSnapshot(GetResult state) {

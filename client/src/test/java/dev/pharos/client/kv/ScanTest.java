@@ -76,6 +76,16 @@ final class ScanTest extends ClientTestBase {
     }
 
     @Test
+    void a_page_of_large_values_has_fewer_keys() {
+        names(0, 6).forEach(name -> kv.put(name, "x".repeat(1 << 20)));
+
+        try (Scan scan = kv.async().scan(ALL)) {
+            assertThat(scan.next().join()).hasSizeBetween(1, 3);
+        }
+        assertThat(keys(kv.scan(ALL))).containsExactlyElementsOf(names(0, KEYS).toList());
+    }
+
+    @Test
     void later_pages_are_streamed_if_the_server_supports_it() {
         Queue<String> calls = new ConcurrentLinkedQueue<>();
         ClientMetrics counting = new ClientMetrics() {

@@ -1,75 +1,102 @@
 package dev.pharos.discovery.catalog;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.common.math.LongMath;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
-import dev.pharos.wire.internal.budget.JsonSize;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
+import dev.pharos.wire.value.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The memory for the records of one or more catalogs. Any service can write records of any size and number, so each
- * record is charged for what it will take when it is decoded, before it is decoded. The records that exceed the limit of
- * their service or its share of the total are left out. Thread-safe.
+ * record is charged for what it will take when it is decoded, before it is decoded.
+ *
+ * <p>A record that exceeds the limit of its service is left out. If the total is full, the largest service loses its last
+ * records, so that it makes no difference which service was read first.
+ *
+ * <p>Thread-safe: this object's monitor guards all ledgers.
  *
  * @hidden
  */
 @Internal
 public final class CatalogBudget {
-    /** Enough for about 17,000 instances with a few attributes each. */
+    /** Enough for about 18,000 instances with a few attributes each. */
     public static final long DEFAULT_SERVICE_BYTES = 32 << 20;
 
     private static final System.Logger LOG = System.getLogger(ServiceCatalog.class.getName());
 
-    /** The entries of a record in the cache and in the catalog. */
-    private static final int RECORD_BYTES = 256;
+    /** The entries of a record in the ledger, the cache and the catalog. */
+    private static final int RECORD_BYTES = 320;
+
+    /** The objects of one tag, or of one entry of a map. */
+    private static final int ENTRY_BYTES = 112;
 
     /** Bounds the names of the services that were truncated, which writers choose. */
     private static final int MAX_REPORTED_SERVICES = 1000;
 
     private static final int MAX_REPORTED_CHARS = 256;
 
-    private final FairBudget memory;
+    private final long totalBytes;
     private final long serviceBytes;
-    private final AtomicInteger truncatedServices = new AtomicInteger();
+    private final FairBudget lostInstances;
+    private final NavigableSet<Holding> bySize = new TreeSet<>(
+            Comparator.<Holding>comparingLong(holding -> holding.bytes).thenComparingLong(holding -> holding.number));
+    private long usedBytes;
+    private long holdings;
+    private int truncatedServices;
 
-    private CatalogBudget(long totalBytes, long serviceBytes) {
-        this.memory = new FairBudget(totalBytes);
+    private CatalogBudget(long totalBytes, long serviceBytes, long lostBytes) {
+        this.totalBytes = totalBytes;
         this.serviceBytes = serviceBytes;
+        this.lostInstances = new FairBudget(lostBytes);
     }
 
-    /** Returns a budget for a process that follows all services. One service may take a quarter of it. */
-    public static CatalogBudget ofTotal(long totalBytes) {
-        return new CatalogBudget(totalBytes, totalBytes / 4);
+    /**
+     * Returns a budget for a process that follows all services. Two thirds are for the records, and one service may take
+     * half of those. The rest is for lost instances, which are smaller without their stored form.
+     */
+    public static CatalogBudget ofTotal(long bytes) {
+        return new CatalogBudget(bytes / 3 * 2, bytes / 3, bytes / 3);
     }
 
     /** Returns a budget without a total, for an application, which chooses the services that it follows. */
-    public static CatalogBudget perService(long serviceBytes) {
-        return new CatalogBudget(Long.MAX_VALUE, serviceBytes);
+    public static CatalogBudget perService(long bytes) {
+        return new CatalogBudget(Long.MAX_VALUE, bytes, LongMath.saturatedMultiply(bytes, 2));
     }
 
-    public long usedBytes() {
-        return memory.usedBytes();
-    }
-
-    public long serviceBytes() {
-        return serviceBytes;
+    public synchronized long usedBytes() {
+        return usedBytes + lostInstances.usedBytes();
     }
 
     /** Returns the number of services that lack records. */
-    public int truncatedServices() {
-        return truncatedServices.get();
+    public synchronized int truncatedServices() {
+        return truncatedServices;
+    }
+
+    /** Opens an account for the instances of a service that are kept although the registry has lost them. */
+    public Account openForLost(String service) {
+        return lostInstances.open(new Tenant(Tenant.Kind.USER, service));
+    }
+
+    @Override
+    public String toString() {
+        return "CatalogBudget[" + usedBytes() + " bytes used, " + serviceBytes + " for one service]";
     }
 
     /** Opens the accounts of one catalog. */
@@ -77,16 +104,60 @@ public final class CatalogBudget {
         return new Ledger(codec);
     }
 
-    /** What the services of one catalog hold. Its cache makes the calls one at a time. */
+    /** The catalog keeps the stored pair and the decoded record, whose name and ID repeat the key. */
+    private static long sizeOf(KeyValue pair) {
+        Bytes json = pair.value();
+        long entries = 1;
+        for (int i = 0; i < json.length(); i++) {
+            // Lenient parsers also accept semicolons. A string may be JSON in its turn, which Consul's API decodes.
+            entries += json.byteAt(i) == ',' || json.byteAt(i) == ';' ? 1 : 0;
+        }
+        return RECORD_BYTES + 3L * (pair.key().length() + json.length()) + ENTRY_BYTES * entries;
+    }
+
+    /** Overrides and settings have their own limit, so that a service cannot crowd out those of an operator. */
+    private record Group(String service, boolean isInstances) {}
+
+    /** The records of one group in one catalog, with their sizes. */
+    private final class Holding {
+        final Ledger ledger;
+        final Group group;
+        final long number = holdings++;
+        final NavigableMap<Bytes, Long> records = new TreeMap<>();
+        long bytes;
+
+        Holding(Ledger ledger, Group group) {
+            this.ledger = ledger;
+            this.group = group;
+        }
+
+        /** Sets the size of a record; 0 removes it. */
+        void set(Bytes key, long size) {
+            Long before = size == 0 ? records.remove(key) : records.put(key, size);
+            long growth = size - (before == null ? 0 : before);
+            bySize.remove(this);
+            bytes += growth;
+            usedBytes += growth;
+            if (records.isEmpty()) {
+                ledger.groups.remove(group);
+            } else {
+                bySize.add(this);
+            }
+        }
+
+        void leaveOut(Bytes key) {
+            set(key, 0);
+            ledger.report(group.service());
+        }
+    }
+
+    /** What the services of one catalog hold. */
     final class Ledger implements PrefixCache.Admission {
         private final InstanceCodec codec;
-        private final Map<Group, Long> bytes = new HashMap<>();
-        private final Map<Group, Account> accounts = new HashMap<>();
-        private final Set<String> truncated = ConcurrentHashMap.newKeySet();
-
-        /** Overrides and settings have their own limit, so that a service cannot crowd out those of an operator. */
-        private record Group(String service, boolean isInstances) {}
-
+        private final Map<Group, Holding> groups = new HashMap<>();
+        private final Set<String> truncated = new HashSet<>();
+        private final List<Bytes> evicted = new ArrayList<>();
+        private Runnable evictionListener = () -> {};
         private boolean isTruncated;
 
         private Ledger(InstanceCodec codec) {
@@ -94,26 +165,40 @@ public final class CatalogBudget {
         }
 
         @Override
-        public boolean tryAdd(KeyValue pair) {
-            Optional<Group> found = groupOf(pair);
-            if (found.isEmpty()) {
-                return false;
+        public void onEviction(Runnable listener) {
+            synchronized (CatalogBudget.this) {
+                evictionListener = listener;
             }
-            Group group = found.get();
-            long size = sizeOf(pair);
-            long held = bytes.getOrDefault(group, 0L);
-            Account account = held > 0 ? requireNonNull(accounts.get(group)) : openAccount(group);
-            if (held + size > serviceBytes || !account.tryCharge(size)) {
-                report(group.service());
-                return false;
-            }
-            bytes.put(group, held + size);
-            accounts.put(group, account);
-            return true;
         }
 
-        private Account openAccount(Group group) {
-            return memory.open(new Tenant(Tenant.Kind.USER, group.service() + (group.isInstances() ? "" : "/")));
+        @Override
+        public void add(KeyValue pair) {
+            long size = sizeOf(pair);
+            groupOf(pair.key()).ifPresent(group -> {
+                synchronized (CatalogBudget.this) {
+                    Holding own = groups.computeIfAbsent(group, first -> new Holding(this, group));
+                    own.set(pair.key(), size);
+                    if (own.bytes > serviceBytes || !makeRoom(own)) {
+                        own.leaveOut(pair.key());
+                    }
+                }
+            });
+        }
+
+        private boolean makeRoom(Holding own) {
+            while (usedBytes > totalBytes) {
+                Holding largest = bySize.last();
+                if (largest.bytes <= own.bytes) {
+                    return false;
+                }
+                Bytes key = largest.records.lastKey();
+                largest.leaveOut(key);
+                largest.ledger.evicted.add(key);
+                if (largest.ledger != this && largest.ledger.evicted.size() == 1) {
+                    largest.ledger.evictionListener.run();
+                }
+            }
+            return true;
         }
 
         private void report(String service) {
@@ -121,7 +206,7 @@ public final class CatalogBudget {
             if (truncated.size() < MAX_REPORTED_SERVICES
                     && service.length() <= MAX_REPORTED_CHARS
                     && truncated.add(service)) {
-                truncatedServices.incrementAndGet();
+                truncatedServices++;
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "some records of the service {0} are ignored, because they exceed its share of the memory ({1} KiB"
@@ -132,43 +217,62 @@ public final class CatalogBudget {
         }
 
         @Override
-        public void remove(KeyValue pair) {
-            Group group = groupOf(pair).orElseThrow();
-            long size = sizeOf(pair);
-            requireNonNull(accounts.get(group)).release(size);
-            if (bytes.merge(group, -size, Long::sum) == 0) {
-                bytes.remove(group);
-                accounts.remove(group);
+        public void remove(Bytes key) {
+            synchronized (CatalogBudget.this) {
+                groupOf(key).map(groups::get).ifPresent(holding -> holding.set(key, 0));
+            }
+        }
+
+        @Override
+        public boolean has(Bytes key) {
+            synchronized (CatalogBudget.this) {
+                return groupOf(key)
+                        .map(groups::get)
+                        .filter(holding -> holding.records.containsKey(key))
+                        .isPresent();
+            }
+        }
+
+        @Override
+        public List<Bytes> takeEvicted() {
+            synchronized (CatalogBudget.this) {
+                List<Bytes> keys = List.copyOf(evicted);
+                evicted.clear();
+                return keys;
             }
         }
 
         @Override
         public void clear() {
-            accounts.values().forEach(Account::close);
-            accounts.clear();
-            bytes.clear();
-            truncatedServices.addAndGet(-truncated.size());
-            truncated.clear();
-            isTruncated = false;
+            synchronized (CatalogBudget.this) {
+                for (Holding holding : groups.values()) {
+                    bySize.remove(holding);
+                    usedBytes -= holding.bytes;
+                }
+                groups.clear();
+                evicted.clear();
+                truncatedServices -= truncated.size();
+                truncated.clear();
+                isTruncated = false;
+            }
         }
 
         @Override
         public boolean isTruncated() {
-            return isTruncated;
+            synchronized (CatalogBudget.this) {
+                return isTruncated;
+            }
         }
 
-        /** Returns the services that lack records. Thread-safe. */
+        /** Returns the services that lack records. */
         Set<String> truncated() {
-            return Set.copyOf(truncated);
+            synchronized (CatalogBudget.this) {
+                return Set.copyOf(truncated);
+            }
         }
 
-        private Optional<Group> groupOf(KeyValue pair) {
-            return codec.parseKey(pair.key()).map(key -> new Group(key.service(), key.keyType() == KeyType.INSTANCE));
-        }
-
-        /** The catalog keeps the stored pair and the decoded record, whose name and ID repeat the key. */
-        private static long sizeOf(KeyValue pair) {
-            return RECORD_BYTES + 3L * pair.key().length() + pair.value().length() + JsonSize.heapBytes(pair.value());
+        private Optional<Group> groupOf(Bytes key) {
+            return codec.parseKey(key).map(parsed -> new Group(parsed.service(), parsed.keyType() == KeyType.INSTANCE));
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
@@ -67,8 +68,8 @@ final class CatalogKeySpace {
         return PrefixCache.openBounded(client, prefix, useFile(""), ledger);
     }
 
-    long serviceBytes() {
-        return budget.serviceBytes();
+    Account openForLost(String service) {
+        return budget.openForLost(service);
     }
 
     Set<String> truncatedServices() {

@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
@@ -41,9 +42,13 @@ final class SelfPreservation {
 
     private final SelfPreservationOptions options;
     /** A service that keeps replacing its instances must not fill the memory with lost ones. */
-    private final long maxLostBytes;
+    private final Account memory;
 
     private long lostBytes;
+
+    /** The losses that there was no memory for. They cannot be preserved, but they count. */
+    private int forgottenLosses;
+
     private ServiceSnapshot snapshot = ServiceSnapshot.EMPTY;
     /** Instances that were lost within the window, or are preserved. */
     private final Map<String, LostInstance> losses = new LinkedHashMap<>();
@@ -69,8 +74,8 @@ final class SelfPreservation {
         }
     }
 
-    SelfPreservation(SelfPreservationOptions options, long maxLostBytes) {
-        this.maxLostBytes = maxLostBytes;
+    SelfPreservation(SelfPreservationOptions options, Account memory) {
+        this.memory = memory;
         this.options = options;
     }
 
@@ -86,6 +91,11 @@ final class SelfPreservation {
 
     boolean hasLosses() {
         return !losses.isEmpty();
+    }
+
+    /** Releases the memory of the lost instances. */
+    void close() {
+        memory.close();
     }
 
     void applySettings(ServiceSettings settings) {
@@ -107,7 +117,9 @@ final class SelfPreservation {
     void put(ServiceInstance instance, long nowNanos) {
         boolean isNew = losses.remove(instance.id()) == null
                 && snapshot.find(instance.id()).isEmpty();
-        if (isNew && isInitialized) {
+        if (isNew && forgottenLosses > 0) {
+            forgottenLosses--;
+        } else if (isNew && isInitialized) {
             recentlyAdded.put(instance.id(), nowNanos);
         }
         snapshot = snapshot.with(instance);
@@ -126,12 +138,15 @@ final class SelfPreservation {
     private void recordLoss(ServiceInstance instance, long nowNanos) {
         if (nowNanos - lastLossNanos > Math.max(MIN_SPREAD_NANOS, spreadNanos)) {
             losses.replaceAll((id, loss) -> snapshot.preserved().contains(id) ? loss : loss.confirmed());
+            forgottenLosses = losses.isEmpty() ? 0 : forgottenLosses;
         }
         lastLossNanos = nowNanos;
         LostInstance loss = new LostInstance(instance, nowNanos);
-        if (lostBytes + loss.bytes() <= maxLostBytes) {
+        if (memory.tryCharge(loss.bytes())) {
             lostBytes += loss.bytes();
             losses.put(instance.id(), loss);
+        } else {
+            forgottenLosses++;
         }
     }
 
@@ -173,7 +188,9 @@ final class SelfPreservation {
             }
             return isExpired;
         });
-        lostBytes = losses.values().stream().mapToLong(LostInstance::bytes).sum();
+        long remaining = losses.values().stream().mapToLong(LostInstance::bytes).sum();
+        memory.release(lostBytes - remaining);
+        lostBytes = remaining;
         if (isMassLoss(current)) {
             losses.values().stream()
                     .filter(loss -> !loss.isConfirmed()
@@ -183,8 +200,9 @@ final class SelfPreservation {
     }
 
     private boolean isMassLoss(SelfPreservationOptions current) {
-        int lost = losses.size() - recentlyAdded.size();
+        int lost = losses.size() + forgottenLosses - recentlyAdded.size();
         int present = snapshot.size() - snapshot.preserved().size();
-        return lost > current.toleratedLosses() && lost > current.maxLostShare() * (present + losses.size());
+        return lost > current.toleratedLosses()
+                && lost > current.maxLostShare() * (present + losses.size() + forgottenLosses);
     }
 }

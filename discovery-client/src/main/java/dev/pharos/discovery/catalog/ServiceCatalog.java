@@ -1,5 +1,6 @@
 package dev.pharos.discovery.catalog;
 
+import com.google.common.collect.Sets;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.model.KeyValue;
@@ -303,7 +304,9 @@ public final class ServiceCatalog implements AutoCloseable {
 
     private synchronized void apply(CacheUpdate update) {
         acceptsLosses = isCacheOutdated && !cache.isReady();
-        Set<String> affected = new LinkedHashSet<>();
+        Set<String> nowTruncated = keySpace.truncatedServices();
+        Set<String> affected = new LinkedHashSet<>(Sets.symmetricDifference(truncated, nowTruncated));
+        truncated = nowTruncated;
         for (KeyDifference difference : update.changes()) {
             KeyValue pair = difference.after().or(difference::before).orElseThrow();
             keySpace.parse(pair.key()).ifPresent(key -> {
@@ -311,16 +314,12 @@ public final class ServiceCatalog implements AutoCloseable {
                 affected.add(key.service());
             });
         }
-        Set<String> nowTruncated = keySpace.truncatedServices();
-        Stream.concat(truncated.stream(), nowTruncated.stream())
-                .filter(name -> truncated.contains(name) != nowTruncated.contains(name))
-                .forEach(affected::add);
-        truncated = nowTruncated;
         evaluate(affected, update.after().revision());
     }
 
     private SelfPreservation preservationOf(String service) {
-        return preservations.computeIfAbsent(service, first -> new SelfPreservation(options, keySpace.serviceBytes()));
+        return preservations.computeIfAbsent(
+                service, first -> new SelfPreservation(options, keySpace.openForLost(service)));
     }
 
     private void apply(ParsedKey key, PrefixSnapshot registry, Optional<KeyValue> pair) {
@@ -342,7 +341,8 @@ public final class ServiceCatalog implements AutoCloseable {
     private void updateInstance(ParsedKey key, Optional<ServiceInstance> instance, SelfPreservation preservation) {
         if (instance.isPresent()) {
             preservation.put(instance.get(), System.nanoTime());
-        } else if (acceptsLosses) {
+        } else if (acceptsLosses || truncated.contains(key.service())) {
+            // The cache does not report further changes of a record that it has left out, so a copy would become stale.
             preservation.discard(key.id());
         } else {
             preservation.remove(key.id(), System.nanoTime());
@@ -515,6 +515,7 @@ public final class ServiceCatalog implements AutoCloseable {
     public void close() {
         synchronized (this) {
             closed = true;
+            preservations.values().forEach(SelfPreservation::close);
         }
         sites.close();
         cache.close();

@@ -55,8 +55,12 @@ final class CatalogBudgetTest {
     }
 
     private ServiceCatalog open() {
+        return open("discovery/");
+    }
+
+    private ServiceCatalog open(String prefix) {
         var options = new ServiceCatalog.Options(SelfPreservationOptions.defaults(), Optional.empty(), budget);
-        ServiceCatalog catalog = ServiceCatalog.open(client, DiscoveryKeys.defaults(), "discovery/", options);
+        ServiceCatalog catalog = ServiceCatalog.open(client, DiscoveryKeys.defaults(), prefix, options);
         catalog.ready().join();
         return catalog;
     }
@@ -94,14 +98,39 @@ final class CatalogBudgetTest {
             catalog.syncAsync().join();
 
             assertThat(catalog.snapshot("evil").isTruncated()).isTrue();
-            assertThat(catalog.snapshot("evil").size()).isBetween(1, 4);
+            assertThat(catalog.snapshot("evil").size()).isBetween(1, 6);
             assertThat(catalog.snapshot("evil").find("0").orElseThrow().isAvailable())
                     .isFalse();
             assertThat(catalog.snapshot("payments").isTruncated()).isFalse();
-            assertThat(catalog.rawSnapshot().size()).isLessThan(7);
+            assertThat(catalog.rawSnapshot().size()).isLessThan(9);
         }
         assertThat(budget.usedBytes()).isZero();
         assertThat(budget.truncatedServices()).isZero();
+    }
+
+    /** The flood is read first, and there is room for all of the others only if it gives way. */
+    @ParameterizedTest
+    @ValueSource(strings = {"discovery/", "discovery/service"})
+    void the_largest_service_gives_way_when_the_total_is_full(String prefixOfOthers) {
+        flood();
+        for (int service = 0; service < 9; service++) {
+            client.kv().put("discovery/service" + service + "/instances/a", LARGE);
+        }
+
+        try (ServiceCatalog first = open("discovery/evil/");
+                ServiceCatalog others = open(prefixOfOthers)) {
+            assertThat(others.services().entrySet())
+                    .filteredOn(service -> !service.getKey().equals("evil"))
+                    .hasSize(9)
+                    .allMatch(service -> service.getValue().size() == 1
+                            && !service.getValue().isTruncated());
+            await(
+                    first,
+                    now -> now.snapshot("evil").isTruncated()
+                            && now.snapshot("evil").size() <= 2);
+            assertThat(first.snapshot("evil").preserved()).isEmpty();
+        }
+        assertThat(budget.usedBytes()).isZero();
     }
 
     @Test
@@ -123,6 +152,28 @@ final class CatalogBudgetTest {
     }
 
     @Test
+    void a_catalog_that_has_given_way_to_another_recovers_without_a_change_of_its_own() {
+        for (int i = 0; i < 5; i++) {
+            client.kv().put("discovery/large/instances/" + i, LARGE);
+        }
+        try (ServiceCatalog large = open("discovery/large/");
+                ServiceCatalog others = open("discovery/service")) {
+            for (int service = 0; service < 20; service++) {
+                client.kv().put("discovery/service" + service + "/instances/a", LARGE);
+            }
+            await(large, now -> now.snapshot("large").isTruncated());
+
+            client.kv().delete(Delete.prefix("discovery/service"));
+
+            others.syncAsync().join();
+            await(
+                    large,
+                    now -> now.snapshot("large").size() == 5
+                            && !now.snapshot("large").isTruncated());
+        }
+    }
+
+    @Test
     void an_instance_whose_new_value_has_no_room_does_not_keep_its_old_one() {
         client.kv().put("discovery/evil/instances/+", SMALL);
         flood();
@@ -137,14 +188,15 @@ final class CatalogBudgetTest {
 
     @Test
     void lost_instances_are_preserved_only_up_to_the_limit_of_their_service() {
-        SelfPreservation preservation = new SelfPreservation(SelfPreservationOptions.defaults(), 200_000);
+        SelfPreservation preservation =
+                new SelfPreservation(SelfPreservationOptions.defaults(), budget.openForLost("evil"));
         for (int i = 0; i < 100; i++) {
             preservation.put(DiscoveryJsonCodec.decodeInstance("evil", "" + i, Bytes.fromUtf8(LARGE)), 0);
             preservation.remove("" + i, 0);
             preservation.evaluate(0);
         }
 
-        assertThat(preservation.snapshot().size()).isBetween(1, 5);
+        assertThat(preservation.snapshot().size()).isBetween(1, 6);
     }
 
     @Test

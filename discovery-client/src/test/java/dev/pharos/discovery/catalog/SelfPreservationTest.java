@@ -3,6 +3,7 @@ package dev.pharos.discovery.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.TestInstances;
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.ServiceSettings;
@@ -18,7 +19,7 @@ final class SelfPreservationTest {
     private static final SelfPreservationOptions OPTIONS =
             new SelfPreservationOptions(0.5, 1, Duration.ofSeconds(30), Duration.ofMinutes(10));
 
-    private final SelfPreservation preservation = new SelfPreservation(OPTIONS, 1 << 20);
+    private final SelfPreservation preservation = new SelfPreservation(OPTIONS, FairBudget.unlimited());
 
     /** Ten instances that were registered long ago. */
     @BeforeEach
@@ -83,7 +84,7 @@ final class SelfPreservationTest {
 
     @Test
     void instances_that_were_lost_earlier_stay_removed_after_a_mass_loss() {
-        SelfPreservation large = new SelfPreservation(OPTIONS, 1 << 20);
+        SelfPreservation large = new SelfPreservation(OPTIONS, FairBudget.unlimited());
         IntStream.range(0, 500).forEach(number -> large.put(TestInstances.of("i" + number), 0));
         large.evaluate(0);
         IntStream.range(0, 50).forEach(number -> large.remove("i" + number, SECOND));
@@ -161,7 +162,7 @@ final class SelfPreservationTest {
 
     @Test
     void the_only_instance_is_removed_when_it_is_lost() {
-        SelfPreservation single = new SelfPreservation(OPTIONS, 1 << 20);
+        SelfPreservation single = new SelfPreservation(OPTIONS, FairBudget.unlimited());
         single.put(TestInstances.of("i0"), 0);
         single.evaluate(0);
         single.remove("i0", SECOND);

@@ -2,27 +2,37 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.discovery.catalog.CatalogBudget;
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.HeapBudget;
+import dev.pharos.wire.internal.budget.Tenant;
 
 /**
- * Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file. Only
- * the registry grows with what others write, so all other parts follow from its limit.
+ * Divides the heap of {@code haproxy-template}. Every limit that depends on the size of the heap is in this file.
  */
 public final class GeneratorMemoryPlan {
     private final long heapBytes = HeapBudget.heapBytes();
 
-    /** The records of all services. One service may take a quarter of them. */
+    /** The records of all services, and the instances that self-preservation keeps. */
     private final CatalogBudget registry = CatalogBudget.ofTotal(registryBytes());
 
     /** The rest of the heap is for the garbage collector. */
     private final HeapBudget budget = new HeapBudget(heapBytes / 100 * 85);
 
+    /** Instances that are kept for up to a day, so that their service does not become empty. */
+    private final FairBudget retained = budget.share("retained-instances", heapBytes / 8);
+
     public GeneratorMemoryPlan() {
         budget.reserve("runtime", runtimeBytes());
         budget.measure("registry", registryBytes(), registry::usedBytes);
-        // A round has the configuration that is running and the next one, as text and parsed.
-        budget.measure("renderings", registryBytes(), registry::usedBytes);
-        HeapBudget.require(runtimeBytes() + 2 * registryBytes() <= heapBytes / 100 * 85, "all parts must fit together");
+        // A round has the running configuration and the next one. Each is much smaller than the records behind it.
+        budget.reserve("renderings", heapBytes / 8);
+        HeapBudget.require(
+                runtimeBytes() + registryBytes() + heapBytes / 8 + retained.capacityBytes() <= heapBytes / 100 * 85,
+                "all parts must fit together");
+    }
+
+    FairBudget.Account retained(String service) {
+        return retained.open(new Tenant(Tenant.Kind.USER, service));
     }
 
     /** Classes, templates and the client. */
@@ -31,7 +41,7 @@ public final class GeneratorMemoryPlan {
     }
 
     private long registryBytes() {
-        return heapBytes / 4;
+        return heapBytes / 3;
     }
 
     CatalogBudget registry() {

@@ -2,6 +2,7 @@ package dev.pharos.haproxy.registry;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.RetentionOptions.BelowMinimum;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
@@ -27,15 +28,16 @@ import java.util.Map;
  */
 final class InstanceRetention {
     private final RetentionOptions retentionOptions;
-    private final long maxBytes;
+    private final Account memory;
+    private long lostBytes;
     private final Map<String, KnownInstance> known = new LinkedHashMap<>();
     private ServiceSettings settings = ServiceSettings.EMPTY;
 
     private record KnownInstance(ServiceInstance instance, long seen) {}
 
-    /** @param maxBytes bounds the lost instances of a service that keeps replacing them */
-    InstanceRetention(RetentionOptions retentionOptions, long maxBytes) {
-        this.maxBytes = maxBytes;
+    /** @param memory bounds the lost instances of a service that keeps replacing them */
+    InstanceRetention(RetentionOptions retentionOptions, Account memory) {
+        this.memory = memory;
         this.retentionOptions = retentionOptions;
     }
 
@@ -46,6 +48,8 @@ final class InstanceRetention {
         recordInstances(now, nanos);
         if (now.available().size() >= minimum()) {
             known.keySet().removeIf(id -> now.find(id).isEmpty());
+            memory.release(lostBytes);
+            lostBytes = 0;
             return now;
         }
         if (belowMinimum() == BelowMinimum.DROP) {
@@ -69,13 +73,15 @@ final class InstanceRetention {
                 known.remove(instance.id());
             }
         }
-        long lostBytes = 0;
+        memory.release(lostBytes);
+        lostBytes = 0;
         for (Iterator<KnownInstance> each = known.values().iterator(); each.hasNext(); ) {
             KnownInstance next = each.next();
-            boolean isGone = now.find(next.instance().id()).isEmpty();
-            lostBytes += isGone ? DiscoveryJsonCodec.heapBytes(next.instance()) : 0;
-            if (nanos - next.seen() > retentionOptions.timeout().toNanos() || (isGone && lostBytes > maxBytes)) {
+            long bytes = now.find(next.instance().id()).isEmpty() ? DiscoveryJsonCodec.heapBytes(next.instance()) : 0;
+            if (nanos - next.seen() > retentionOptions.timeout().toNanos() || (bytes > 0 && !memory.tryCharge(bytes))) {
                 each.remove();
+            } else {
+                lostBytes += bytes;
             }
         }
     }

@@ -89,9 +89,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
 
     private InstanceRetention memory(String name) {
         return memories.computeIfAbsent(
-                name,
-                first -> new InstanceRetention(
-                        options.retentionOptions(), memoryPlan.registry().serviceBytes()));
+                name, first -> new InstanceRetention(options.retentionOptions(), memoryPlan.retained(name)));
     }
 
     @Override

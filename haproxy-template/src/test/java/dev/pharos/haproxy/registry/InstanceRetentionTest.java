@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.TestSnapshots;
+import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.registry.InstanceStatus;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class InstanceRetentionTest {
-    private final InstanceRetention retention = new InstanceRetention(RetentionOptions.defaults(), 1 << 20);
+    private final InstanceRetention retention =
+            new InstanceRetention(RetentionOptions.defaults(), FairBudget.unlimited());
     private final ServiceSnapshot both = members(instance("s", "a", 1), instance("s", "b", 2));
 
     @Test

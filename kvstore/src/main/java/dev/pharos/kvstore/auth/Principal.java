@@ -17,6 +17,7 @@ public record Principal(Caller caller, Tenant tenant, Origin origin) {
         private final String address;
         private final String certificate;
         private volatile boolean hasWritten;
+        private volatile boolean isLastWriteApplied;
 
         /**
          * Describes a request.
@@ -47,8 +48,18 @@ public record Principal(Caller caller, Tenant tenant, Origin origin) {
             return hasWritten;
         }
 
-        public void markWritten() {
+        /** A call that fails after a write, such as a lock that was not granted in time, needs a record of its own. */
+        public boolean isRecorded(boolean hasSucceeded) {
+            return hasWritten && (hasSucceeded || !isLastWriteApplied);
+        }
+
+        public void onWriteStarted() {
+            isLastWriteApplied = false;
             hasWritten = true;
+        }
+
+        public void onWriteApplied() {
+            isLastWriteApplied = true;
         }
     }
 

@@ -7,8 +7,10 @@ import dev.pharos.kvstore.auth.Caller;
 import dev.pharos.kvstore.model.RangeQuery;
 import dev.pharos.kvstore.quota.RequestedChanges;
 import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -19,7 +21,8 @@ import java.util.Optional;
 
 /**
  * Rejects writes to the keys that a link has copied from another site, and names their home. The link's own
- * transactions have a condition on its election, and a user who may take part in that election. Keys below {@code
+ * transactions have a condition on its election, and a user who may take part in that election. Such a user could take the link's
+ * place, so the guard prevents mistakes, and permissions must prevent intent. Keys below {@code
  * sites/NAME/} are ordinary keys unless a link of that name exists.
  */
 public final class CopyGuard {
@@ -68,15 +71,22 @@ public final class CopyGuard {
 
     private static boolean isOfLink(
             MemberContext member, Caller caller, InternalRaftRequestOrBuilder command, SiteKeys site) {
-        if (command.getTxn().getCompareCount() == 0) {
+        TxnRequest txn = command.getTxn();
+        if (txn.getCompareCount() == 0 || txn.getFailureCount() > 0 || !requiresKey(txn.getCompare(0))) {
             return false;
         }
-        Bytes leaderKey = Bytes.fromByteString(command.getTxn().getCompare(0).getKey());
+        Bytes leaderKey = Bytes.fromByteString(txn.getCompare(0).getKey());
         AuthState auth = member.auth();
         return leaderKey.startsWith(Bytes.fromUtf8(site.electionPrefix()))
                 && (!auth.isEnabled()
                         || auth.permissionsOf(caller.identify(auth).user())
                                 .allows(Access.WRITE, KeyRange.single(leaderKey)));
+    }
+
+    private static boolean requiresKey(Compare condition) {
+        return condition.getTarget() == Compare.CompareTarget.CREATE
+                && condition.getResult() == Compare.CompareResult.EQUAL
+                && condition.getCreateRevision() > 0;
     }
 
     private static boolean changesCopy(List<KeyRange> writes, SiteKeys site) {

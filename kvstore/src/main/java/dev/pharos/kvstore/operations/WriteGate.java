@@ -128,7 +128,7 @@ public final class WriteGate {
 
     private <T> CompletionStage<T> record(
             Principal principal, MessageOrBuilder request, Supplier<CompletionStage<T>> write) {
-        principal.origin().markWritten();
+        principal.origin().onWriteStarted();
         BiConsumer<@Nullable Object, @Nullable Throwable> outcome = listener.onWrite(principal, request);
         try {
             return write.get().whenComplete(outcome);

@@ -47,7 +47,11 @@ final class QuotaAccount {
      *
      * @param attached the leases that it attaches keys to
      */
-    record Demand(long writtenBytes, long newBytes, long newKeys, long grants, Set<Long> attached) {}
+    record Demand(long writtenBytes, long newBytes, long newKeys, long grants, Set<Long> attached) {
+        Demand writingAtLeast(long bytes) {
+            return new Demand(Math.max(writtenBytes, bytes), newBytes, newKeys, grants, attached);
+        }
+    }
 
     QuotaAccount(Quota quota) {
         this.quota = quota;

@@ -1,26 +1,34 @@
 package dev.pharos.kvstore.quota;
 
+import com.google.protobuf.MessageLite;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
 /** All that a write may change. Its conditions are decided later, so this has both branches of a transaction. */
 public final class RequestedChanges implements Rpc.Footprint {
+    /** Enough for the conditions with which the recipes guard a write. */
+    private static final int FREE_BYTES = 4096;
+
     private final List<PutRequest> puts = new ArrayList<>(1);
     private final List<KeyRange> deletions = new ArrayList<>(1);
     private boolean isLimited;
     private boolean grantsLease;
     private long revokedLease;
     private long v2Bytes;
+    private MessageLite request = TxnRequest.getDefaultInstance();
 
     private RequestedChanges() {}
 
     public static RequestedChanges of(InternalRaftRequestOrBuilder command) {
         RequestedChanges changes = new RequestedChanges();
         Rpc.visitCommand(command, changes);
+        changes.request =
+                command.hasTxn() ? command.getTxn() : command.hasPut() ? command.getPut() : command.getDeleteRange();
         changes.grantsLease = command.hasLeaseGrant();
         changes.revokedLease = command.getLeaseRevoke().getID();
         changes.isLimited = command.hasPut()
@@ -80,5 +88,10 @@ public final class RequestedChanges implements Rpc.Footprint {
 
     long v2Bytes() {
         return v2Bytes;
+    }
+
+    /** Returns by how much the request is longer than a small one. Long conditions fill the log, too. */
+    long excessBytes() {
+        return Math.max(0, request.getSerializedSize() - FREE_BYTES);
     }
 }

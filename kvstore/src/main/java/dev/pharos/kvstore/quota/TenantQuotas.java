@@ -166,7 +166,7 @@ public final class TenantQuotas implements ChangeBatchListener {
     }
 
     /**
-     * A lock that can't be released would stop other tenants, so revocations and deletions are allowed beyond the
+     * A lock that can't be released would stop other tenants, so revocations and short deletions are allowed beyond the
      * limits. A tenant that may not write at all can only remove what would otherwise expire with its lease.
      */
     private static boolean isCleanup(RequestedChanges changes, Set<QuotaAccount> payers, ReplicatedState now) {
@@ -176,6 +176,7 @@ public final class TenantQuotas implements ChangeBatchListener {
         ReadView view = now.store().view();
         boolean isStopped = payers.stream().anyMatch(payer -> payer.quota().limit(Limit.WRITES_PER_SECOND) == 0);
         return changes.puts().isEmpty()
+                && changes.excessBytes() == 0
                 && changes.deletions().stream().anyMatch(range -> view.count(range) > 0)
                 && !(isStopped && changes.deletions().stream().anyMatch(range -> mayBePermanent(range, now)));
     }
@@ -202,7 +203,10 @@ public final class TenantQuotas implements ChangeBatchListener {
         puts.forEach((account, own) -> demands.put(account, account.demandOf(own, false, 0, view)));
         QuotaAccount ofTenant = current.all().get(Subject.of(tenant));
         if (ofTenant != null) {
-            demands.put(ofTenant, ofTenant.demandOf(changes.puts(), changes.grantsLease(), changes.v2Bytes(), view));
+            demands.put(
+                    ofTenant,
+                    ofTenant.demandOf(changes.puts(), changes.grantsLease(), changes.v2Bytes(), view)
+                            .writingAtLeast(changes.excessBytes()));
         }
         return demands;
     }

@@ -1,5 +1,7 @@
 package dev.pharos.recipes.cache;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.watch.SelectiveListener;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,10 +102,11 @@ public final class PrefixCache implements AutoCloseable {
     private volatile Optional<CallFailedException> refusal = Optional.empty();
     private volatile boolean closed;
 
-    /** Guarded by this, like the next two fields. */
+    /** Guarded by this, like the next three fields. */
     private final ExponentialBackoff reloadDelays = new ExponentialBackoff(FIRST_RELOAD_DELAY, MAX_RELOAD_DELAY);
 
     private boolean isReloadScheduled;
+    private long reloadedAt = System.nanoTime();
 
     /** The listener of the current watch. */
     private @Nullable Feed feed;
@@ -114,14 +118,21 @@ public final class PrefixCache implements AutoCloseable {
      */
     @Internal
     public interface Admission {
+        /** Sets what runs when keys were evicted to make room for those of another cache. It must not block. */
+        void onEviction(Runnable listener);
+
         /** Forgets all keys, because the cache reads them again or is closed. */
         void clear();
 
-        /** Returns whether there is room for a pair, and counts it if so. */
-        boolean tryAdd(KeyValue pair);
+        /** Counts a pair in place of its key's earlier one, if there is room for it. That may evict other keys. */
+        void add(KeyValue pair);
 
-        /** Releases a pair that was added. */
-        void remove(KeyValue pair);
+        void remove(Bytes key);
+
+        boolean has(Bytes key);
+
+        /** Returns the keys that were evicted since the last call. */
+        List<Bytes> takeEvicted();
 
         /** Returns whether any pair was left out since the last call of {@link #clear}. */
         boolean isTruncated();
@@ -145,11 +156,15 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private PrefixSnapshot admitted(PrefixSnapshot saved) {
-        return admission == null
-                ? saved
-                : PrefixSnapshot.of(
-                        saved.revision(),
-                        saved.keyValues().stream().filter(admission::tryAdd).toList());
+        if (admission == null) {
+            return saved;
+        }
+        saved.keyValues().forEach(admission::add);
+        return PrefixSnapshot.of(
+                saved.revision(),
+                saved.keyValues().stream()
+                        .filter(pair -> admission.has(pair.key()))
+                        .toList());
     }
 
     private synchronized Watcher watch() {
@@ -175,72 +190,131 @@ public final class PrefixCache implements AutoCloseable {
     private final class BoundedFeed extends Feed implements SelectiveListener {
         private final Admission room;
 
+        /** The state that is being read; null at other times. Guarded by the cache. */
+        private @Nullable Map<Bytes, KeyValue> loading;
+
+        private boolean isLoadStarting;
+
         BoundedFeed(Admission room) {
             this.room = room;
+            room.onEviction(() -> callbacks.execute(() -> ifCurrent(this::settle)));
+        }
+
+        private void ifCurrent(Runnable step) {
+            synchronized (PrefixCache.this) {
+                if (feed == this) {
+                    step.run();
+                }
+            }
         }
 
         @Override
         public void onLoadStarted() {
-            synchronized (PrefixCache.this) {
-                if (feed == this) {
-                    room.clear();
-                }
+            ifCurrent(() -> isLoadStarting = true);
+        }
+
+        /** The old state stays charged until the cluster answers, because it is served in the meantime. */
+        private Map<Bytes, KeyValue> loading() {
+            if (isLoadStarting) {
+                isLoadStarting = false;
+                room.clear();
+                loading = new HashMap<>();
             }
+            return requireNonNull(loading);
         }
 
         @Override
-        public boolean keeps(KeyValue pair) {
-            synchronized (PrefixCache.this) {
-                return feed == this && room.tryAdd(pair);
-            }
+        public void onLoaded(KeyValue pair) {
+            ifCurrent(() -> {
+                Map<Bytes, KeyValue> loaded = loading();
+                room.add(pair);
+                if (room.has(pair.key())) {
+                    loaded.put(pair.key(), pair);
+                }
+                dropEvicted();
+            });
         }
 
         @Override
         public void onEvents(WatchBatch batch) {
-            synchronized (PrefixCache.this) {
-                if (feed != this) {
-                    return;
+            ifCurrent(() -> {
+                if (batch.origin() == Origin.SNAPSHOT) {
+                    List<KeyValue> pairs = List.copyOf(loading().values());
+                    loading = null;
+                    publish(CacheUpdate.between(snapshot, PrefixSnapshot.of(batch.revision(), pairs)), true);
+                } else {
+                    apply(select(batch));
                 }
-                apply(batch.origin() == Origin.SNAPSHOT ? batch : select(batch));
-                if (!room.isTruncated()) {
-                    reloadDelays.reset();
-                } else if (batch.origin() != Origin.SNAPSHOT) {
-                    scheduleReload();
-                }
+                settle();
+            });
+        }
+
+        private void settle() {
+            dropEvicted();
+            if (loading == null) {
+                reloadIfTruncated();
             }
         }
 
         /** A pair whose new value has no room is deleted, because its old value would be wrong. */
         private WatchBatch select(WatchBatch batch) {
-            Map<Bytes, Optional<KeyValue>> changed = new HashMap<>();
+            Set<Bytes> added = new HashSet<>();
             List<WatchEvent> selected = new ArrayList<>();
             for (WatchEvent event : batch.events()) {
-                Optional<KeyValue> before = changed.getOrDefault(event.key(), snapshot.get(event.key()));
-                before.ifPresent(room::remove);
-                boolean isKept = event.isPut() && room.tryAdd(event.keyValue());
-                changed.put(event.key(), isKept ? Optional.of(event.keyValue()) : Optional.empty());
-                if (isKept) {
+                if (event.isPut()) {
+                    room.add(event.keyValue());
+                } else {
+                    room.remove(event.key());
+                }
+                if (room.has(event.key())) {
+                    added.add(event.key());
                     selected.add(event);
-                } else if (before.isPresent()) {
-                    selected.add(new WatchEvent(WatchEvent.Type.DELETE, event.keyValue(), Optional.empty()));
+                } else if (added.contains(event.key())
+                        || snapshot.get(event.key()).isPresent()) {
+                    selected.add(event.isPut() ? deletionOf(event.keyValue()) : event);
                 }
             }
             return new WatchBatch(batch.origin(), batch.revision(), selected);
         }
+
+        private void dropEvicted() {
+            List<Bytes> keys = room.takeEvicted();
+            if (loading != null) {
+                keys.forEach(loading::remove);
+            } else if (!keys.isEmpty()) {
+                List<WatchEvent> deletions = keys.stream()
+                        .distinct()
+                        .filter(key -> !room.has(key))
+                        .flatMap(key -> snapshot.get(key).stream())
+                        .map(PrefixCache::deletionOf)
+                        .toList();
+                publish(
+                        CacheUpdate.apply(snapshot, new WatchBatch(Origin.EVENTS, snapshot.revision(), deletions)),
+                        false);
+            }
+        }
+
+        /** The cache does not learn when the pairs that it has left out are deleted, or when there is room for them. */
+        private void reloadIfTruncated() {
+            if (room.isTruncated() && !isReloadScheduled) {
+                isReloadScheduled = true;
+                if (System.nanoTime() - reloadedAt > MAX_RELOAD_DELAY.toNanos()) {
+                    reloadDelays.reset();
+                }
+                long millis = reloadDelays.nextMillisWithJitter(ThreadLocalRandom.current());
+                CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, callbacks)
+                        .execute(PrefixCache.this::reload);
+            }
+        }
     }
 
-    /** Any change may have made room for the pairs that were left out, or deleted them. */
-    private synchronized void scheduleReload() {
-        if (!isReloadScheduled) {
-            isReloadScheduled = true;
-            long millis = reloadDelays.nextMillisWithJitter(ThreadLocalRandom.current());
-            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, callbacks)
-                    .execute(this::reload);
-        }
+    private static WatchEvent deletionOf(KeyValue pair) {
+        return new WatchEvent(WatchEvent.Type.DELETE, pair, Optional.empty());
     }
 
     private synchronized void reload() {
         isReloadScheduled = false;
+        reloadedAt = System.nanoTime();
         if (!closed) {
             Watcher previous = watcher;
             watcher = watch();
@@ -402,17 +476,24 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private synchronized void apply(WatchBatch batch) {
-        CacheUpdate update = batch.origin() == Origin.SNAPSHOT
-                ? CacheUpdate.between(snapshot, PrefixSnapshot.of(batch))
-                : CacheUpdate.apply(snapshot, batch);
+        boolean isSnapshot = batch.origin() == Origin.SNAPSHOT;
+        publish(
+                isSnapshot
+                        ? CacheUpdate.between(snapshot, PrefixSnapshot.of(batch))
+                        : CacheUpdate.apply(snapshot, batch),
+                isSnapshot);
+    }
+
+    /** @param isComplete whether the whole state was read from the cluster */
+    private synchronized void publish(CacheUpdate update, boolean isComplete) {
         snapshot = update.after();
-        refusal = Optional.empty();
-        if (batch.origin() == Origin.SNAPSHOT) {
-            setCurrentAt(openedAt);
-        }
         fileWriter.ifPresent(writer -> writer.schedule(this::toSave));
         listeners.forEach(listener -> callbacks.execute(() -> listener.accept(update)));
-        callbacks.execute(() -> ready.complete(update.after()));
+        if (isComplete) {
+            refusal = Optional.empty();
+            setCurrentAt(openedAt);
+            callbacks.execute(() -> ready.complete(update.after()));
+        }
     }
 
     private synchronized PrefixSnapshot setCurrentAt(long at) {

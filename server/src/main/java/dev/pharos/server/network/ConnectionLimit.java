@@ -4,7 +4,6 @@ import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import dev.pharos.server.network.limits.ConnectionActivity;
 import dev.pharos.wire.internal.budget.FairBudget;
-import dev.pharos.wire.internal.budget.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -57,13 +56,12 @@ public final class ConnectionLimit {
     }
 
     /**
-     * Charges each connection to its address from now on. When the member is short of memory, the newest connections of
-     * the address with the most are closed. They have a share of their own, so that they leave room for their calls.
+     * Charges each connection from now on. When the member is short of memory, it closes the newest connections of the
+     * tenant that holds the most.
      */
     public ConnectionLimit chargedTo(FairBudget memory, long bytesPerConnection) {
         charge = connection -> {
-            Tenant address = Tenant.of(connection.remoteAddress());
-            FairBudget.Account account = memory.open(new Tenant(address.kind(), address.name() + " (connections)"));
+            FairBudget.Account account = ConnectionActivity.of(connection).openAccount(memory);
             account.evictableBy(() -> {
                         onRefused.run();
                         abort(connection);

@@ -37,7 +37,8 @@ import java.util.zip.CRC32;
  *
  * <p>The additional claim {@code credential} is a checksum of the user's salted password hash. It ends the token when
  * the password changes or the user is deleted, also for the calls that etcd accepts with an outdated revision. Tokens
- * that etcd or another issuer has signed do not have it.
+ * that etcd or another issuer has signed do not have it. Members of etcd 3.4 have salted each password differently, so
+ * the checksum only counts once the revision is outdated.
  */
 final class JwtTokenProvider implements TokenProvider {
     private static final int MAX_CACHED_TOKENS = 10_000;
@@ -129,6 +130,7 @@ final class JwtTokenProvider implements TokenProvider {
         }
         return claims.filter(valid -> clock.instant().getEpochSecond() < valid.expirySeconds())
                 .filter(valid -> valid.credential().isEmpty()
+                        || valid.owner().revision() == state.revision()
                         || valid.credential().getAsLong()
                                 == credentialOf(valid.owner().user(), state))
                 .map(Claims::owner);

@@ -2,6 +2,7 @@ package dev.pharos.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.pharos.server.HttpPage;
 import dev.pharos.server.RecordingStreamObserver;
@@ -15,6 +16,7 @@ import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.pharospb.Call;
+import dev.pharos.wire.proto.pharospb.FollowRequest;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,8 +80,14 @@ final class AllBudgetsTest {
                 .map(name -> UserClient.anonymous(connect()).logIn(name))
                 .toList();
 
-        for (Attack attack :
-                List.<Attack>of(this::prepare, this::holdCalls, this::holdPages, this::fillKeys, this::holdCalls)) {
+        for (Attack attack : List.<Attack>of(
+                this::prepare,
+                this::holdCalls,
+                this::holdPages,
+                this::holdConnections,
+                this::follow,
+                this::fillKeys,
+                this::holdCalls)) {
             for (int i = 0; i < tenants.size(); i++) {
                 attack.run(HOSTILE.get(i), tenants.get(i));
                 assertThat(server.isAlive()).as(server::describe).isTrue();
@@ -88,6 +97,12 @@ final class AllBudgetsTest {
                         .isEqualTo("OK");
                 assertThat(((WatchResponse) events.next()).getEventsCount()).isOne();
             }
+            // The member may close a new connection before it knows its user, and clients then try again.
+            Await.until(
+                    "a new connection renews the lease",
+                    () -> new UserClient(connect().channel(), modest.token())
+                            .outcome("LeaseKeepAlive", "ID: 9")
+                            .equals("OK"));
         }
 
         assertThat(((RangeResponse) modest.call("Range", "key: 'modest/' range_end: 'modest0'")).getCount())
@@ -98,7 +113,7 @@ final class AllBudgetsTest {
     }
 
     private interface Attack {
-        void run(String name, UserClient tenant) throws IOException, InterruptedException;
+        void run(String name, UserClient tenant) throws Exception;
     }
 
     private Connection connect() {
@@ -138,8 +153,8 @@ final class AllBudgetsTest {
         flood.open(rpc.fullName(), UserClient.request(rpc.fullName().replaceFirst(".*/", ""), request), calls, 1);
     }
 
-    /** Pages that decode much, requests that are never completed, and idle connections. */
-    private void holdPages(String name, UserClient tenant) throws IOException {
+    /** Pages that decode much, and requests that are never completed. */
+    private void holdPages(String name, UserClient tenant) throws Exception {
         String head = " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + tenant.token() + "\r\n";
         for (String accept : List.of("text/event-stream", "application/json")) {
             Socket page =
@@ -147,10 +162,31 @@ final class AllBudgetsTest {
             assertThat(page.getInputStream().read()).isNotNegative();
         }
         for (int i = 0; i < 12; i++) {
-            send("POST /v3/kv/put" + head + "Content-Length: 1500000\r\n\r\n" + FILLING);
+            send("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1500000\r\n\r\n{\"key\":\"" + FILLING);
         }
-        for (int i = 0; i < 100; i++) {
-            send("");
+        Await.until(() -> share("incomplete-requests") > 0);
+    }
+
+    /** Idle connections without a user. Linux has many loopback addresses. */
+    private void holdConnections(String name, UserClient tenant) throws IOException {
+        for (int i = 0; i < 600; i++) {
+            byte[] address = {127, (byte) name.charAt(0), (byte) (i / 200), (byte) (1 + i % 200)};
+            InetAddress from = OS.LINUX.isCurrentOs() ? InetAddress.getByAddress(address) : null;
+            resources.push(new Socket(InetAddress.getLoopbackAddress(), port, from, 0));
+        }
+    }
+
+    /** Followers outlast their streams. */
+    private void follow(String name, UserClient tenant) {
+        StreamObserver<Message> stream = tenant.open("Follow", new RecordingStreamObserver<>());
+        for (int request = 0; request < 100; request++) {
+            FollowRequest.Builder positions = FollowRequest.newBuilder().setLease(9);
+            for (int i = 0; i < 50; i++) {
+                positions
+                        .addPositionsBuilder()
+                        .setPrefix(ByteString.copyFromUtf8(name + "/" + request + "/" + i + "x".repeat(240)));
+            }
+            stream.onNext(positions.build());
         }
     }
 
@@ -165,7 +201,7 @@ final class AllBudgetsTest {
     }
 
     /** Root writes the keys, because a tenant whose share is full cannot, except through another member. */
-    private void fillKeys(String name, UserClient tenant) throws IOException, InterruptedException {
+    private void fillKeys(String name, UserClient tenant) throws Exception {
         Random random = new Random(name.hashCode());
         double goal = 0.2 * (HOSTILE.indexOf(name) + 1);
         while (share("keys") < goal) {

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.auth.AuthInfo;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.wire.proto.authpb.User;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +91,22 @@ class JwtTokenProviderTest {
 
         assertThat(provider(keys).verify(token, STATE)).contains(new AuthInfo("app", 7));
         assertThat(provider(newKeys(method, algorithm)).verify(token, STATE)).isEmpty();
+    }
+
+    /** Members of etcd 3.4 each salt a password by themselves, and their data directories keep those hashes. */
+    @Test
+    void a_member_with_another_hash_of_the_password_accepts_a_current_token() throws Exception {
+        JwtTokenProvider provider = provider(newKeys("ES256", "EC"));
+        Map<String, User> users = Map.of(
+                "app",
+                User.newBuilder()
+                        .setPassword(ByteString.copyFromUtf8("other salt"))
+                        .build());
+
+        assertThat(provider.verify(issue(provider), new AuthState(true, 7, users, Map.of())))
+                .isPresent();
+        assertThat(provider.verify(issue(provider), new AuthState(true, 8, users, Map.of())))
+                .isEmpty();
     }
 
     @Test

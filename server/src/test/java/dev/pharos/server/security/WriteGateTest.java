@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -292,10 +293,47 @@ final class WriteGateTest {
                 "permType: READ key: 'sites/' range_end: 'sites0'",
                 "permType: WRITE key: 'sites/a/data/' range_end: 'sites/a/data0'");
         root = root.logIn("root");
-        String txn = "compare {key: 'sites/a/.link/election/x'} success {request_put {key: 'sites/a/data/k'}}";
+        long elected = ((PutResponse) root.call("Put", "key: 'sites/a/.link/election/x'"))
+                .getHeader()
+                .getRevision();
+        String guard = "compare {key: 'sites/a/.link/election/x' target: CREATE create_revision: %d} ";
+        String put = " {request_put {key: 'sites/a/data/k'}}";
+        String txn = guard.formatted(elected) + "success" + put;
+        user = root.logIn(name);
 
         assertThat(root.logIn("reader").outcome("Txn", txn)).contains("read-only copies");
-        assertThat(root.logIn(name).outcome("Txn", txn)).isEqualTo("OK");
+        assertThat(user.outcome("Txn", guard.formatted(0) + "success" + put)).contains("read-only copies");
+        assertThat(user.outcome("Txn", guard.formatted(1) + "failure" + put)).contains("read-only copies");
+        assertThat(user.outcome("Txn", txn)).isEqualTo("OK");
+    }
+
+    @Test
+    void a_user_with_a_zero_quota_cannot_fill_the_log_with_long_conditions() {
+        prepare("data");
+        root.call("Put", "key: 'data/leased' lease: 1");
+        stopWrites();
+        String release =
+                "compare {key: 'data/leased' target: VALUE value: '%s'} success {request_delete_range {key: 'data/leased'}}";
+
+        assertThat(user.outcome("Txn", release.formatted("x".repeat(100_000)))).contains("quota exceeded");
+        assertThat(user.outcome("Txn", release.formatted(""))).isEqualTo("OK");
+    }
+
+    @Test
+    void a_lock_that_was_not_granted_has_its_outcome_in_the_audit_log() throws Exception {
+        prepare("data");
+        root.call("LeaseGrant", "ID: 2 TTL: 600");
+        root.call("Lock", "name: 'data/lock' lease: 2");
+        long before = revision();
+        RecordingStreamObserver<Message> waiting = new RecordingStreamObserver<>();
+        StreamObserver<Message> call = user.open("Lock", waiting);
+        call.onNext(UserClient.request("Lock", "name: 'data/lock' lease: 1"));
+        call.onCompleted();
+        Await.until(() -> revision() > before && !audited("Lock/Lock").isEmpty());
+
+        call.onError(new CancellationException());
+
+        Await.until(() -> auditLines().anyMatch(line -> line.contains(name + "\"") && line.contains("CANCELLED")));
     }
 
     @Test

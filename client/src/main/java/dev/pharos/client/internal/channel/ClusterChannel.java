@@ -256,6 +256,10 @@ public final class ClusterChannel implements AutoCloseable {
                 target.token(), () -> new Multiplexer(connection.channel(), target.token(), eventLoop(), maxBytes));
     }
 
+    int maxResponseBytes(RpcRequest<?, ?> request) {
+        return Math.min(request.maxResponseBytes(), options.messageLimits().maxReceiveBytes());
+    }
+
     /** Whether the options allow what Pharos has in addition to etcd's API. */
     public boolean mayUseOwnCalls() {
         return options.isMultiplexing();

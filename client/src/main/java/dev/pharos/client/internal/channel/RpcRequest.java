@@ -1,20 +1,24 @@
 package dev.pharos.client.internal.channel;
 
 import com.google.protobuf.MessageLite;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A unary gRPC request, independent of the member that will answer it.
  *
  * @param retryPolicy when the request may be repeated after a failure
  * @param timeout of the whole call, including connecting, logging in and retries; or {@link #UNLIMITED}
+ * @param maxResponseBytes lowers the client's limit for this request
  */
-public record RpcRequest<Q, A>(MethodDescriptor<Q, A> method, Q request, RetryPolicy retryPolicy, Duration timeout) {
+public record RpcRequest<Q, A>(
+        MethodDescriptor<Q, A> method, Q request, RetryPolicy retryPolicy, Duration timeout, int maxResponseBytes) {
     /** About a hundred years. */
     public static final Duration UNLIMITED = Duration.ofDays(100 * 365);
 
@@ -22,12 +26,22 @@ public record RpcRequest<Q, A>(MethodDescriptor<Q, A> method, Q request, RetryPo
 
     /** Creates a request that may be repeated even if it may have been applied. */
     public static <Q, A> RpcRequest<Q, A> idempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return new RpcRequest<>(method, request, RetryPolicy.REPEATABLE, timeout);
+        return new RpcRequest<>(method, request, RetryPolicy.REPEATABLE, timeout, Integer.MAX_VALUE);
     }
 
     /** Creates a request that is never repeated once it may have been applied. */
     public static <Q, A> RpcRequest<Q, A> nonIdempotent(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
-        return new RpcRequest<>(method, request, RetryPolicy.ONCE, timeout);
+        return new RpcRequest<>(method, request, RetryPolicy.ONCE, timeout, Integer.MAX_VALUE);
+    }
+
+    public RpcRequest<Q, A> withMaxResponseBytes(int bytes) {
+        return new RpcRequest<>(method, request, retryPolicy, timeout, bytes);
+    }
+
+    /** Returns whether a call has failed because its response exceeded a limit of the client. */
+    public static boolean isResponseTooLarge(@Nullable Throwable failure) {
+        return failure instanceof CallFailedException call
+                && call.description().startsWith(FailureKind.RESPONSE_TOO_LARGE);
     }
 
     /** Returns the properties of the method. */

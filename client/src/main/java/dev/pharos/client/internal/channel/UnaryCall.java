@@ -300,7 +300,10 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         }
 
         private void startAlone() {
-            CallOptions options = CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(tracer);
+            CallOptions options = CallOptions.DEFAULT
+                    .withDeadline(deadline)
+                    .withStreamTracerFactory(tracer)
+                    .withMaxInboundMessageSize(channel.maxResponseBytes(request));
             ClientCall<Q, A> call = target.connection().channel().newCall(request.method(), options);
             alone = call;
             call.start(this, ClusterChannel.headers(target.token(), leaderRequirement));

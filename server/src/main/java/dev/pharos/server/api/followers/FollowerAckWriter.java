@@ -204,6 +204,7 @@ final class FollowerAckWriter {
     private void writeUrgent() {
         List<FollowerGroup> batch = new ArrayList<>();
         List<FollowerGroup> deleted = new ArrayList<>();
+        List<FollowerGroup> created = new ArrayList<>();
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         while (batch.size() < (isSearching ? 1 : maxOperations) && !urgent.isEmpty()) {
             FollowerGroup group = urgent.iterator().next();
@@ -215,6 +216,9 @@ final class FollowerAckWriter {
                 deleted.add(group);
                 txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(keyOf(group));
             } else {
+                if (group.written == null) {
+                    created.add(group);
+                }
                 group.written = wanted;
                 txn.addSuccessBuilder()
                         .getRequestPutBuilder()
@@ -224,10 +228,13 @@ final class FollowerAckWriter {
             }
         }
         isSearching &= !urgent.isEmpty();
-        send(
-                () -> kv.txn(principal, txn.build()),
-                done -> deleted.forEach(this::onDeleted),
-                failure -> onFailed(batch, failure));
+        send(() -> kv.txn(principal, txn.build()), done -> deleted.forEach(this::onDeleted), failure -> {
+            if (CompletionCause.of(failure) instanceof StatusRuntimeException) {
+                // The gate has rejected the transaction, so there is nothing to delete when the followers leave.
+                created.forEach(this::onDeleted);
+            }
+            onFailed(batch, failure);
+        });
     }
 
     private void onFailed(List<FollowerGroup> batch, Throwable failure) {

@@ -14,8 +14,8 @@ import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.kvstore.quota.TenantQuotas;
 import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.server.cluster.peer.client.PeerClient;
-import dev.pharos.server.security.ClientCredentials;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.internal.budget.ChargedCall;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.FairBudget.Account;
@@ -123,10 +123,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     @Override
     public synchronized StreamObserver<FollowRequest> follow(StreamObserver<FollowResponse> call) {
-        Follower follower = new Follower(
-                (ServerCallStreamObserver<FollowResponse>) call,
-                ChargedCall.currentAccount(),
-                ClientCredentials.currentPrincipal().origin());
+        Follower follower = new Follower((ServerCallStreamObserver<FollowResponse>) call, ChargedCall.currentAccount());
         followers.add(follower);
         if (isStopping) {
             follower.end(EtcdError.STOPPED.toStatus());
@@ -191,7 +188,6 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
         private final ServerCallStreamObserver<FollowResponse> call;
 
         private final Account callAccount;
-        private final Origin origin;
 
         private final Map<ByteString, Position> positions = new HashMap<>();
 
@@ -214,8 +210,7 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
         private int ticksWithoutLease;
 
-        Follower(ServerCallStreamObserver<FollowResponse> call, Account callAccount, Origin origin) {
-            this.origin = origin;
+        Follower(ServerCallStreamObserver<FollowResponse> call, Account callAccount) {
             this.call = call;
             this.callAccount = callAccount;
             call.setOnCancelHandler(() -> {});
@@ -224,11 +219,12 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             requestNext();
         }
 
-        /** The audit log names the address of the follower that came first. */
+        /** A writer serves many connections, so the audit log names only their tenant. */
         private FollowerAckWriter writer() {
             return writers.computeIfAbsent(payer, tenant -> {
                 Caller caller = tenant.kind() == Tenant.Kind.USER ? Caller.named(tenant.name()) : Caller.ANONYMOUS;
-                Origin shared = new Origin(origin.call(), origin.address(), origin.certificate());
+                boolean isAddress = tenant.kind() == Tenant.Kind.ADDRESS && !tenant.equals(UNLIMITED_ADDRESSES);
+                Origin shared = new Origin(Rpc.FOLLOW.fullName(), isAddress ? tenant.name() : "", "");
                 return new FollowerAckWriter(kv, leases, new Principal(caller, tenant, shared), maxOperations);
             });
         }
@@ -239,6 +235,13 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
                     wantsRequest = false;
                     call.request(1);
                 }
+            }
+        }
+
+        private void evict() {
+            synchronized (FollowerService.this) {
+                end(EtcdError.TOO_MANY_REQUESTS.toStatus());
+                remove();
             }
         }
 
@@ -266,7 +269,8 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
             if (account == null) {
                 payer = payerFor(callAccount.tenant());
                 // All followers of a tenant count as one connection, so they leave room for its calls.
-                account = memory.open(callAccount.tenant(), FollowerService.this);
+                account =
+                        memory.open(callAccount.tenant(), FollowerService.this).evictableBy(this::evict);
                 if (!account.tryCharge(FOLLOWER_BYTES)) {
                     return EtcdError.TOO_MANY_REQUESTS.toStatus();
                 }

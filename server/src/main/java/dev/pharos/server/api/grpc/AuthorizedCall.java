@@ -100,10 +100,10 @@ final class AuthorizedCall<Q, A> extends TerminableCall<Q, A> {
             }
         }
         read = isRecheckedLater(request) ? request : null;
-        if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
+        if (rpc == Rpc.OBSERVE || (request instanceof WatchRequest watch && watch.hasCreateRequest())) {
             watcher = authorizer.user();
             watcherPassword = passwordOfWatcher(state);
-            watched = state.permissionsOf(watcher);
+            watched = rpc == Rpc.WATCH ? state.permissionsOf(watcher) : state.permissionsOf("");
             auditWatch(Status.OK);
         }
         return Optional.empty();

@@ -1,7 +1,5 @@
 package dev.pharos.server.api.grpc;
 
-import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
-import dev.pharos.wire.proto.authpb.Permission;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
@@ -16,6 +14,8 @@ import dev.pharos.kvstore.v2store.V2Exception;
 import dev.pharos.kvstore.v2store.V2Path;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.wire.internal.Rpc;
+import dev.pharos.wire.proto.authpb.Permission;
+import dev.pharos.wire.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateResponse;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
@@ -201,9 +201,9 @@ final class CallAudit implements Rpc.Footprint {
         }
     }
 
-    /** Records the end of a call, unless it has the records of its writes. */
+    /** Records the end of a call, unless the record of its last write tells the same. */
     synchronized void onEnd(Status status) {
-        if (!isEnded && !origin.hasWritten()) {
+        if (!isEnded && !origin.isRecorded(status.isOk())) {
             isEnded = true;
             write(status);
         }

@@ -41,6 +41,7 @@ public record WriteRecorder(MemberContext member, Optional<AuditLog> auditLog, T
                 audit.onWritten(response, failure == null ? null : CompletionCause.of(failure));
             }
             if (failure == null) {
+                principal.origin().onWriteApplied();
                 runOn(loop, () -> traffic.count(table -> new Count(table).add(principal, request, response)));
             }
         };

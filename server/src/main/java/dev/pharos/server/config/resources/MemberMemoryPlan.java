@@ -223,8 +223,10 @@ public final class MemberMemoryPlan {
     public ReceiveLimits peerMessages(LongConsumer onRefusal) {
         long affordable = Math.min(MAX_PEER_MESSAGE_BYTES, heapBytes / 8);
         long largest = Math.max(Math.max(MIN_PEER_MESSAGE_BYTES, maxMessageBytes), affordable);
-        return new ReceiveLimits(
-                (int) largest, new ReceiveBudget(budget.share("peer-messages", 2 * largest), onRefusal));
+        // Clients must not be able to cause the eviction of a Raft message, so this reduces their pool instead.
+        FairBudget memory = new FairBudget(2 * largest);
+        budget.measure("peer-messages", 2 * largest, memory::usedBytes);
+        return new ReceiveLimits((int) largest, new ReceiveBudget(memory, onRefusal));
     }
 
     /** Logins in progress, also those whose clients have given up: 10,000 from one address. */

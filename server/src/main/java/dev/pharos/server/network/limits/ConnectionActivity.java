@@ -1,9 +1,12 @@
 package dev.pharos.server.network.limits;
 
+import dev.pharos.wire.internal.budget.FairBudget;
+import dev.pharos.wire.internal.budget.FairBudget.Account;
 import dev.pharos.wire.internal.budget.Tenant;
 import io.netty.channel.Channel;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records since when a connection has been waiting for its client, so that a full listener can close the one that has
@@ -12,12 +15,13 @@ import io.netty.util.AttributeKey;
 public final class ConnectionActivity {
     private static final AttributeKey<ConnectionActivity> KEY = AttributeKey.valueOf(ConnectionActivity.class, "own");
 
-    private static final Tenant STRANGERS = new Tenant(Tenant.Kind.ANONYMOUS, "");
-
     private volatile long lastNanos = System.nanoTime();
     private volatile boolean isServing;
 
     private volatile Tenant tenant;
+
+    /** The charge for the connection itself. Guarded by {@code this}. */
+    private @Nullable Account memory;
 
     private ConnectionActivity(Tenant tenant) {
         this.tenant = tenant;
@@ -26,7 +30,8 @@ public final class ConnectionActivity {
     public static ConnectionActivity of(Channel connection) {
         Attribute<ConnectionActivity> attribute = connection.attr(KEY);
         if (attribute.get() == null) {
-            attribute.setIfAbsent(new ConnectionActivity(Tenant.of(connection.remoteAddress())));
+            attribute.setIfAbsent(new ConnectionActivity(new Tenant(
+                    Tenant.Kind.STRANGER, Tenant.of(connection.remoteAddress()).name())));
         }
         return attribute.get();
     }
@@ -47,17 +52,34 @@ public final class ConnectionActivity {
         return isServing ? -1 : nowNanos - lastNanos;
     }
 
-    /** The tenant of the last call that named one; until then the client's address. */
+    /** The tenant of the last call that named one; until then a stranger at the client's address. */
     Tenant tenant() {
         return tenant;
     }
 
-    /** Connections that have never had a user count as one tenant, whatever their addresses are. */
+    /** Opens the account for the connection itself, which moves to the first tenant that makes a call. */
+    public synchronized Account openAccount(FairBudget budget) {
+        memory = budget.open(payer());
+        return memory;
+    }
+
+    private Tenant payer() {
+        Tenant owner = tenant;
+        return owner.kind() == Tenant.Kind.STRANGER ? owner : new Tenant(Tenant.Kind.CONNECTIONS, owner.toString());
+    }
+
     public void onCall(Tenant caller) {
-        if (!caller.isAnonymous()) {
-            tenant = caller;
-        } else if (tenant.kind() != Tenant.Kind.USER) {
-            tenant = STRANGERS;
+        if (caller.isAnonymous()) {
+            return;
+        }
+        boolean wasStranger = tenant.kind() == Tenant.Kind.STRANGER;
+        tenant = caller;
+        if (wasStranger) {
+            synchronized (this) {
+                if (memory != null) {
+                    memory.moveTo(payer());
+                }
+            }
         }
     }
 }

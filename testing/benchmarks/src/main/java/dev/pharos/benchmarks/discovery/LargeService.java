@@ -43,8 +43,8 @@ final class LargeService {
         long before = usedBytes();
         long begun = System.nanoTime();
         try (Client client = Client.connect(endpoint)) {
-            DiscoveryClient discovery =
-                    DiscoveryClient.of(client, DiscoveryOptions.defaults().withoutDrainAcks());
+            DiscoveryClient discovery = DiscoveryClient.of(
+                    client, DiscoveryOptions.defaults().withoutDrainAcks().withMaxServiceBytes(1L << 30));
             ServiceView view = discovery.service(SERVICE);
             CompletableFuture<Long> seen = new CompletableFuture<>();
             view.addListener((former, snapshot) -> {

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Shares.</b> An eighth is reserved for tenants that hold at most a thousandth. Of the rest, a tenant may hold
  * three quarters of what the others leave, or all of it with a single charge. So one tenant alone gets two thirds, and it
- * takes more than a hundred to leave nothing. The connections of a tenant divide its share by the same rule. Anonymous
- * tenants together count as one, and get a sixteenth at most.
+ * takes more than a hundred to leave nothing. The connections of a tenant divide its share by the same rule. Addresses
+ * are cheap, so all strangers count as one tenant. So do all anonymous tenants, which get a sixteenth at most.
  *
  * <p><b>Parent.</b> A budget that a {@link HeapBudget} has created also charges everything to the pool of its process,
- * in which tenants have shares by the same rule. A charge must fit into both.
+ * in which tenants have shares by the same rule. A charge must fit into both. The pool also has memory that was
+ * never admitted, and it shrinks, so the reserve may be in use. A tenant can therefore always get a quarter of what the
+ * others really leave, apart from the last 1/32.
  *
  * <p><b>Eviction.</b> Some memory cannot be refused, because it is in use by the time it is known, and the pool shrinks
  * when the store grows. An account may therefore name an action that frees its memory. {@link #evictDownTo} runs those
@@ -40,7 +42,7 @@ public final class FairBudget {
     private final Share root;
     private final Consumer<Tenant> onRefusal;
 
-    /** What a tenant may hold of the reserve, if that is more than a thousandth. */
+    /** What each tenant of a pool may hold, however much the others do; 0 for other budgets. */
     private final long minShareBytes;
 
     /** The accounts that hold memory and can free it, oldest first. A pool has those of all its budgets. */
@@ -100,51 +102,70 @@ public final class FairBudget {
 
     /**
      * Evicts accounts if more than a limit is charged, not counting the accounts that are being evicted already. It
-     * frees an eighth of the limit more than necessary, so that the next charge doesn't cause another search.
+     * frees an eighth of the limit more than necessary, so that the next charge doesn't cause another search. Tenants
+     * that hold no more than their minimum are spared unless the capacity is exceeded.
      */
     public void evictDownTo(long limitBytes) {
         List<Runnable> actions = new ArrayList<>();
         synchronized (lock) {
-            long excess = root.heldBytes - root.evictedBytes - limitBytes;
-            if (excess <= 0) {
+            if (root.remainingBytes() <= limitBytes) {
                 return;
             }
-            excess += limitBytes / RESERVE_DIVISOR;
-            for (Iterator<Account> next = inOrderOfEviction().iterator(); excess > 0 && next.hasNext(); ) {
-                Account account = next.next();
-                excess -= account.heldBytes;
+            long goal = limitBytes - limitBytes / RESERVE_DIVISOR;
+            for (Account account : inOrderOfEviction()) {
+                boolean isSmall = groupOf(account.tenant).remainingBytes() <= minShareBytes;
+                if (root.remainingBytes() <= (isSmall ? root.maxBytes : goal)) {
+                    break;
+                }
                 actions.add(account.markEvicted());
             }
         }
-        actions.forEach(Runnable::run);
+        actions.forEach(FairBudget::evict);
     }
 
-    /** Orders the accounts by what their tenant still holds when its larger and newer accounts have been evicted. */
+    /** The caller is often a timer, which an exception would stop. */
+    private static void evict(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException failure) {
+            System.getLogger(FairBudget.class.getName()).log(System.Logger.Level.DEBUG, "could not evict", failure);
+        }
+    }
+
     private List<Account> inOrderOfEviction() {
-        record Ranked(Account account, long rank) {}
         List<Account> largestFirst = new ArrayList<>(evictable);
         Collections.reverse(largestFirst);
         largestFirst.sort(Comparator.comparingLong(account -> -account.heldBytes));
-        Map<Tenant, Long> left = new HashMap<>();
+        return ranked(ranked(largestFirst, this::shareOf), this::groupOf);
+    }
+
+    /** Orders accounts by what their share still holds when the accounts before them have been evicted. */
+    private List<Account> ranked(List<Account> accounts, Function<Tenant, Share> shares) {
+        record Ranked(Account account, long rank) {}
+        Map<Share, Long> left = new HashMap<>();
         List<Ranked> ranked = new ArrayList<>();
-        for (Account account : largestFirst) {
-            long rank = left.computeIfAbsent(account.tenant, this::remainingBytesOf);
-            left.put(account.tenant, rank - account.heldBytes);
+        for (Account account : accounts) {
+            Share share = shares.apply(account.tenant);
+            long rank = left.computeIfAbsent(share, Share::remainingBytes);
+            left.put(share, rank - account.heldBytes);
             ranked.add(new Ranked(account, rank));
         }
         ranked.sort(Comparator.comparingLong(each -> -each.rank()));
         return ranked.stream().map(Ranked::account).toList();
     }
 
-    private long remainingBytesOf(Tenant tenant) {
-        Share share = shareOf(tenant);
-        return share.heldBytes - share.evictedBytes;
+    /** Returns the share that competes with those of the other tenants. */
+    private Share groupOf(Tenant tenant) {
+        return root.child(isGrouped(tenant) ? tenant.kind() : tenant);
+    }
+
+    private static boolean isGrouped(Tenant tenant) {
+        return tenant.isAnonymous() || tenant.kind() == Tenant.Kind.STRANGER;
     }
 
     /** The caller must {@link Share#add} something to a new share, if only 0, which removes it if it stays empty. */
     private Share shareOf(Tenant tenant) {
-        Share group = tenant.isAnonymous() ? root.child(Tenant.Kind.ANONYMOUS) : root;
-        return group.child(tenant);
+        return isGrouped(tenant) ? groupOf(tenant).child(tenant) : groupOf(tenant);
     }
 
     /** What a tenant or a connection holds. It exists only while that is more than nothing. */
@@ -168,13 +189,20 @@ public final class FairBudget {
             return children.computeIfAbsent(childKey, absent -> new Share(this, childKey, Long.MAX_VALUE));
         }
 
+        long remainingBytes() {
+            return heldBytes - evictedBytes;
+        }
+
         long limit(boolean isFirstCharge) {
             if (parent == null) {
                 return maxBytes;
             }
             long all = parent.limit(false);
             long left = withoutReserve(all) - (parent.heldBytes - heldBytes);
-            long least = Math.max(all / SMALL_DIVISOR, parent == root ? minShareBytes : 0);
+            long least = all / SMALL_DIVISOR;
+            if (parent == root && minShareBytes > 0) {
+                least = Math.max(minShareBytes, (all - all / 32 - (parent.heldBytes - heldBytes)) / 4);
+            }
             long limit = Math.max(least, isFirstCharge ? left : left - left / 4);
             return key == Tenant.Kind.ANONYMOUS ? Math.min(limit, all / ANONYMOUS_DIVISOR) : limit;
         }

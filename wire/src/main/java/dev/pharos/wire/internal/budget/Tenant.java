@@ -12,10 +12,17 @@ public record Tenant(Kind kind, String name) {
     /** What the name of a tenant stands for. */
     public enum Kind {
         USER,
-        /** An address, while authentication is disabled or hasn't happened yet. */
+        /** An address, while authentication is disabled or during a login. */
         ADDRESS,
+
         /** An address whose client has no valid credentials, although authentication is enabled. */
-        ANONYMOUS
+        ANONYMOUS,
+
+        /** The address of a connection on which no user or address has been charged for a call yet. */
+        STRANGER,
+
+        /** The connections of another tenant. They have a share of their own, so that they leave room for its calls. */
+        CONNECTIONS
     }
 
     /** Returns the tenant of an IP address. All clients of Unix sockets are one tenant. */
@@ -38,7 +45,8 @@ public record Tenant(Kind kind, String name) {
     public String toString() {
         return switch (kind) {
             case USER -> "user \"" + name + "\"";
-            case ADDRESS -> "address " + name;
+            case CONNECTIONS -> "the connections of " + name;
+            case ADDRESS, STRANGER -> "address " + name;
             case ANONYMOUS -> "address " + name + " without a user";
         };
     }

@@ -50,6 +50,49 @@ class HeapBudgetTest {
                 .isTrue();
     }
 
+    /** Charges connections, which are never rejected. */
+    private void connect(Tenant tenant, int count) {
+        for (int i = 0; i < count; i++) {
+            parts.get(1)
+                    .open(tenant)
+                    .evictableBy(() -> evicted.add(tenant.name()))
+                    .charge(16 << 10);
+        }
+    }
+
+    @Test
+    void memory_that_was_never_admitted_leaves_others_a_share_or_is_evicted() {
+        for (int i = 0; i < 3800; i++) {
+            connect(new Tenant(Tenant.Kind.STRANGER, "attacker"), 1);
+        }
+        heap.rebalance();
+
+        assertThat(evicted).isEmpty();
+        assertThat(fill("modest", parts.get(0), 8)).isEqualTo(8);
+    }
+
+    @Test
+    void strangers_with_many_addresses_are_evicted_as_one_tenant() {
+        fill("modest", parts.get(0), 64);
+        for (int address = 0; address < 4000; address++) {
+            connect(new Tenant(Tenant.Kind.STRANGER, "address" + address), 1);
+        }
+
+        heap.rebalance();
+
+        assertThat(evicted).contains("address3999").doesNotContain("modest", "address0");
+    }
+
+    @Test
+    void a_small_tenant_is_not_evicted_in_place_of_memory_that_cannot_be() {
+        fill("modest", parts.get(0), 2);
+        parts.get(1).open(new Tenant(Tenant.Kind.USER, "greedy")).charge(62 * MIB);
+
+        heap.rebalance();
+
+        assertThat(evicted).isEmpty();
+    }
+
     @Test
     void growing_state_evicts_the_largest_tenant_once_and_spares_the_small_one() {
         heap.measure("keys", 40 * MIB, keyBytes::get);
