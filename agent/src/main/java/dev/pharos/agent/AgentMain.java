@@ -66,7 +66,7 @@ public final class AgentMain {
         ProgramLog.install(text -> text.replace("TlsOptions.caCertificates", "--cacert")
                 .replace("TlsOptions.certificate", "--cert and --key")
                 .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints")
-                .replace("the client's credentials", "--user and --password-file"));
+                .replace("the client's credentials", "--user and --password-file, or the token of a registration"));
     }
 
     private static void exit(int status, FileDescriptor stream, String message) {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,7 +31,7 @@ final class FrontFlags {
 
     @Option(
             names = "--allow-check-hosts",
-            paramLabel = "HOST",
+            paramLabel = "HOST[:PORT]",
             split = ",",
             description = "hosts that Consul's checks may call with any request; * for all hosts, and for redirects. By"
                     + " default, a check may only read from the address of its instance")
@@ -40,7 +39,7 @@ final class FrontFlags {
     List<String> checkHosts;
 
     CheckPolicy checkPolicy() {
-        return new CheckPolicy(checkHosts == null ? Set.of() : Set.copyOf(checkHosts));
+        return CheckPolicy.parse(checkHosts == null ? List.of() : checkHosts);
     }
 
     boolean isOn() {

@@ -89,7 +89,7 @@ final class HostileRegistryTest {
         assertThat(all.at("ServiceName")).contains("payments");
         assertThat(all.headers().firstValue("X-Pharos-Truncated")).isPresent();
         assertThat(EUREKA.with("Accept", "application/xml").get("apps").body()).contains("PAYMENTS");
-        assertThat(metric("truncated_services")).isGreaterThanOrEqualTo(2);
+        assertThat(metric("service_truncated{service=\"escapes\"}")).isOne();
         assertThat(metric("memory_bytes{part=\"registry\"}"))
                 .isLessThan(metric("memory_limit_bytes{part=\"registry\"}"));
     }

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Registrations through Consul's API have the permissions and quotas of their users. The agent's user may only read. */
+/**
+ * Registrations through Consul's API have the permissions and quotas of their users. The agent's user may only read.
+ */
 @Timeout(300)
 @Tag("long")
 final class RegistrationOwnersTest {
@@ -45,7 +47,8 @@ final class RegistrationOwnersTest {
                 "--audit-log=" + folder.resolve("audit.log"),
                 "--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key);
         direct = RawClient.connect(cluster.endpoint());
-        for (String user : List.of("payments", "evil", "stopped", "deleted", "rotated", "revoked", "kept", "checked")) {
+        for (String user :
+                List.of("payments", "evil", "stopped", "deleted", "rotated", "revoked", "kept", "checked", "renewed")) {
             direct.addUser(user, "discovery/" + user + "/");
         }
         direct.addUser("agent", "none/");
@@ -61,7 +64,7 @@ final class RegistrationOwnersTest {
                 .start(
                         cluster.endpoint(),
                         "--user=agent:secret",
-                        "--allow-check-hosts=127.0.0.9",
+                        "--allow-check-hosts=127.0.0.9,127.0.0.8:1",
                         CONSUL.flag(),
                         EUREKA.flag());
         await(() -> as("root").get("catalog/services").json());
@@ -140,6 +143,11 @@ final class RegistrationOwnersTest {
         List<String> ended = List.of("deleted", "rotated", "revoked");
         Stream.concat(ended.stream(), Stream.of("kept"))
                 .forEach(user -> as(user).put(REGISTER, "{'Name':'" + user + "'}"));
+        as("kept")
+                .put(
+                        "agent/check/register",
+                        "{'Name':'post','ServiceID':'kept','HTTP':'http://127.0.0.8:1','Method':'POST',"
+                                + "'Interval':'1s'}");
         running.close();
         running = TestAgent.in(folder)
                 .start(
@@ -173,6 +181,7 @@ final class RegistrationOwnersTest {
         await(() ->
                 assertThat(ended).allSatisfy(user -> assertThat(stored(user)).isEmpty()));
         assertThat(stored("kept")).hasSize(1);
+        assertThat(as("kept").get("agent/checks").body()).contains("--allow-check-hosts 127.0.0.8:1");
     }
 
     @Test
@@ -189,6 +198,23 @@ final class RegistrationOwnersTest {
                         taken -> assertThat(taken).contains("\"up\"", ":2}"),
                         draining -> assertThat(draining).contains("\"draining\"", ":2}"));
         await(() -> assertThat(stored("checked")).doesNotContain("box:moved"));
+    }
+
+    @Test
+    void an_old_password_cannot_deregister_what_the_new_one_has_registered() {
+        as("renewed").put(REGISTER, "{'Name':'renewed'}");
+        direct.as("root")
+                .auth()
+                .userChangePassword(AuthUserChangePasswordRequest.newBuilder()
+                        .setName("renewed")
+                        .setPassword("another")
+                        .build());
+        CONSUL.as("renewed:another").put(REGISTER, "{'Name':'renewed'}");
+
+        assertThat(as("renewed")
+                        .send("PUT", "agent/service/deregister/renewed", "")
+                        .status())
+                .isEqualTo(403);
     }
 
     @Test

@@ -20,8 +20,8 @@ import java.util.Optional;
  * @param acks whether this consumer acknowledges draining instances
  * @param metrics receives the metrics
  * @param site the name of the site that this program runs in; needed only by programs that name it in a call
- * @param maxServiceBytes the memory for the records of one service; records beyond it are ignored. The default of 32 MiB
- *     is enough for about 18,000 instances with a few attributes each
+ * @param maxServiceBytes the memory for the records of one service; records beyond it are ignored. The default of 32
+ *     MiB is enough for about 18,000 instances with a few attributes each
  */
 public record DiscoveryOptions(
         DiscoveryKeys keys,

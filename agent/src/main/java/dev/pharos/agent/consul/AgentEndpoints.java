@@ -81,8 +81,8 @@ final class AgentEndpoints {
     }
 
     /**
-     * Chooses the registration that a caller means among those that have an ID: its own, or else the only one that it may
-     * change. The node's checks count for all services, so they come first for whoever may change them.
+     * Chooses the registration that a caller means among those that have an ID: its own, or else the only one that it
+     * may change. The node's checks count for all services, so they come first for whoever may change them.
      */
     private Optional<Entry> choose(ConsulRequest call, List<Entry> candidates) {
         List<Entry> writable = candidates.stream()

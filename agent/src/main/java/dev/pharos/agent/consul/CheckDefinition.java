@@ -2,6 +2,7 @@ package dev.pharos.agent.consul;
 
 import static dev.pharos.agent.front.RefusedException.require;
 
+import com.google.common.net.HostAndPort;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.pharos.agent.front.JsonFields;
@@ -65,9 +66,9 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
      * @param onlyReads false for an HTTP request with a body, or with a method other than GET or HEAD
      * @param check creates the check as a policy allows it
      */
-    record Target(String host, boolean onlyReads, Function<CheckPolicy, HealthCheck> check) {
+    record Target(HostAndPort address, boolean onlyReads, Function<CheckPolicy, HealthCheck> check) {
         private Target map(UnaryOperator<HealthCheck> change) {
-            return new Target(host, onlyReads, check.andThen(change));
+            return new Target(address, onlyReads, check.andThen(change));
         }
     }
 
@@ -174,15 +175,17 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
             HttpRequest built = request.build();
             boolean isDirect = fields.flag("DisableRedirects");
             boolean trustsAll = fields.flag("TLSSkipVerify");
-            String host = built.uri().getHost().replaceAll("^\\[|]$", "");
+            URI uri = built.uri();
+            int defaultPort = uri.getScheme().equalsIgnoreCase("https") ? 443 : 80;
+            HostAndPort address = HostAndPort.fromParts(uri.getHost(), uri.getPort() < 0 ? defaultPort : uri.getPort());
             boolean onlyReads = List.of("GET", "HEAD").contains(built.method())
                     && fields.text("Body").isEmpty();
-            return new Target(host, onlyReads, policy -> {
+            return new Target(address, onlyReads, policy -> {
                 HttpProbe probe = HttpProbe.of(built)
                         .withClient(HTTP_CLIENTS.computeIfAbsent(
                                 List.of(isDirect || !policy.followsRedirects(), trustsAll),
                                 choices -> newHttpClient(choices.get(0), choices.get(1))));
-                Probe reported = policy.allows(host) ? probe : () -> withoutContent(probe);
+                Probe reported = policy.allows(address) ? probe : () -> withoutContent(probe);
                 return HealthCheck.of("http", reported);
             });
         } catch (IllegalArgumentException invalid) {
@@ -195,7 +198,11 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
     private static ProbeResult withoutContent(HttpProbe probe) throws InterruptedException {
         try {
             ProbeResult result = probe.check();
-            return new ProbeResult(result.health(), result.reason().replaceFirst("(?s)^(answer \\d+) .*", "$1"));
+            return new ProbeResult(
+                    result.health(),
+                    result.reason()
+                            .replaceFirst("(?s)^(answer \\d+) .*", "$1")
+                            .replaceFirst("^answer 3\\d\\d$", "$0; redirects are not followed"));
         } catch (IOException | IllegalArgumentException malformed) {
             return ProbeResult.failing(
                     "no valid HTTP response: " + malformed.getClass().getSimpleName());
@@ -220,14 +227,19 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
     private static Target connection(JsonFields fields, String type) {
         Matcher target = TARGET.matcher(fields.text(type));
         require(
-                target.matches() && Integer.parseInt(target.group(2)) <= 65_535,
+                target.matches()
+                        && !target.group(1).matches("[^:]*:[^:]*")
+                        && Integer.parseInt(target.group(2)) <= 65_535,
                 "Invalid check: " + type + " must be HOST:PORT");
         String host = target.group(1).isEmpty() ? "localhost" : target.group(1);
         int port = Integer.parseInt(target.group(2));
         Supplier<Probe> probe = type.equals("TCP")
                 ? () -> new TcpProbe(host, port)
                 : grpc(fields, host, port, Objects.requireNonNullElse(target.group(3), ""));
-        return new Target(host, true, policy -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get()));
+        return new Target(
+                HostAndPort.fromParts(host, port),
+                true,
+                policy -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get()));
     }
 
     private static Supplier<Probe> grpc(JsonFields fields, String host, int port, String service) {

@@ -22,6 +22,7 @@ import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.Client;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.health.FlapDampingOptions;
+import dev.pharos.discovery.health.HealthCheck;
 import dev.pharos.discovery.health.HealthMonitor;
 import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.discovery.health.probe.ProbeResult;
@@ -63,9 +64,9 @@ import org.jspecify.annotations.Nullable;
  * The services that were registered with this agent. It runs their checks, keeps them in the registry, and has a file
  * for each, so they outlast a restart. The node's own checks belong to the service with the empty name and ID.
  *
- * <p>Each registration has an owner, the user that made it. The agent stores the owner's token, writes the instance with
- * it, and drops the registration when the token no longer allows that. The IDs of services and checks are unique for
- * each owner, so no user can take an ID away from another.
+ * <p>Each registration has an owner, the user that made it. The agent stores the owner's token, writes the instance
+ * with it, and drops the registration when the token no longer allows that. The IDs of services and checks are unique
+ * for each owner, so no user can take an ID away from another.
  *
  * <p>All methods must be called on its {@link #thread}, unless they say otherwise.
  */
@@ -247,7 +248,6 @@ public final class LocalServices implements AutoCloseable {
             ConsulService service = fields.has("Service") ? ConsulService.parse(fields.object("Service")) : null;
             Entry entry = new Entry(service, checks, fields.text("Token"));
             Files.move(file, fileOf(entry.key()), StandardCopyOption.ATOMIC_MOVE);
-            requireAllowedChecks(entry);
             return Optional.of(entry);
         } catch (IOException | RuntimeException unreadable) {
             LOG.log(
@@ -343,7 +343,11 @@ public final class LocalServices implements AutoCloseable {
     }
 
     private CompletableFuture<?> commit(Entry next) {
-        requireAllowedChecks(next);
+        for (CheckDefinition check : next.checks().values()) {
+            check.probe().flatMap(target -> objection(next, target)).ifPresent(reason -> {
+                throw new RefusedException(403, "Permission denied: " + reason);
+            });
+        }
         requireRoom(next);
         try {
             save(next);
@@ -357,13 +361,17 @@ public final class LocalServices implements AutoCloseable {
         return new RefusedException(500, "can't save the change in the agent's --data-dir: " + failure);
     }
 
-    private void requireAllowedChecks(Entry entry) {
+    private Optional<String> objection(Entry entry, CheckDefinition.Target target) {
         String host = entry.service == null ? "" : entry.service.address().host();
-        entry.checks()
-                .values()
-                .forEach(check -> check.probe()
-                        .ifPresent(target ->
-                                policy.require(target, host.isEmpty() ? node.address() : host, node.address())));
+        return policy.objection(target, host.isEmpty() ? node.address() : host, node.address());
+    }
+
+    /** A saved check fails with the reason if the agent was started with a stricter policy. */
+    private HealthCheck probeOf(Entry entry, CheckDefinition.Target target) {
+        return objection(entry, target)
+                .map(reason -> HealthCheck.of("policy", () -> ProbeResult.failing(reason))
+                        .withFall(1))
+                .orElseGet(() -> target.check().apply(policy));
     }
 
     private void requireRoom(Entry next) {
@@ -378,8 +386,10 @@ public final class LocalServices implements AutoCloseable {
                 next.checks().size() <= MAX_CHECKS_OF_INSTANCE,
                 "Invalid check: a service may have " + MAX_CHECKS_OF_INSTANCE);
         int maxLength = next.service == null ? MAX_NODE_STORED_LENGTH : MAX_STORED_LENGTH;
-        if (next.bare().length() > maxLength) {
-            throw new RefusedException(413, "it may have " + maxLength + " bytes, with all its checks");
+        int length = next.bare().length();
+        if (length > maxLength) {
+            throw new RefusedException(
+                    413, "the registration has " + length + " bytes with its checks, and the limit is " + maxLength);
         }
         if (next.service != null && !published.has(next.service)) {
             requireShare("instances", published.count(next.name()) + 1, published.count() + 1, MAX_INSTANCES);
@@ -407,7 +417,8 @@ public final class LocalServices implements AutoCloseable {
         if (ofService > limit / 2 || ofAll > limit) {
             throw new RefusedException(
                     429,
-                    "this agent takes " + limit + " " + what
+                    (ofAll > limit ? "this agent is full: it" : "this service has used its share: the agent")
+                            + " accepts " + limit + " " + what
                             + ", half of them for one service; deregister some, or use another agent");
         }
     }
@@ -473,7 +484,7 @@ public final class LocalServices implements AutoCloseable {
     private Runner start(CheckKey key, CheckDefinition check) {
         Runner runner = new Runner(key);
         runner.monitor = check.probe()
-                .map(target -> target.check().apply(policy))
+                .map(target -> probeOf(get(key.service()), target))
                 .map(probe -> HealthMonitor.start(key.id(), FlapDampingOptions.disabled(), List.of(probe)));
         runner.monitor.ifPresent(monitor -> monitor.addListener(state -> thread.execute(() -> {
             if (runners.get(key.id(), key.service()) == runner) {
@@ -598,8 +609,8 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /**
-     * Drops the registrations that a token no longer allows. That takes several reviews in a row, because an operator who
-     * replaces a role may revoke the old one first.
+     * Drops the registrations that a token no longer allows. That takes several reviews in a row, because an operator
+     * who replaces a role may revoke the old one first.
      *
      * @param user empty if the cluster rejects the token
      */

@@ -96,9 +96,10 @@ public final class ServiceIndex implements AutoCloseable {
             List<Instance> own,
             List<SiteShare> sites,
             long revision,
-            Optional<Duration> ttl) {
+            Optional<Duration> ttl,
+            boolean isTruncated) {
         Service withoutFailover() {
-            return new Service(spellings, own, own, List.of(), revision, ttl);
+            return new Service(spellings, own, own, List.of(), revision, ttl, isTruncated);
         }
     }
 
@@ -137,7 +138,8 @@ public final class ServiceIndex implements AutoCloseable {
                             own,
                             snapshots.get(0).sites(),
                             snapshots.get(0).revision(),
-                            ttlOf(snapshots.get(0))));
+                            ttlOf(snapshots.get(0)),
+                            snapshots.stream().anyMatch(ServiceSnapshot::isTruncated)));
         }
         if ((before == null) != snapshots.isEmpty()) {
             countEndings(label, before == null ? 1 : -1);

@@ -365,6 +365,9 @@ public final class ServiceZone implements DnsZone {
                 .map(found -> "instances: " + found.service().instances().size() + ", last changed in revision "
                         + found.service().revision())
                 .orElse("no such service is known"));
+        if (selection.filter(found -> found.service().isTruncated()).isPresent()) {
+            lines.add("truncated: further instances exceed the service's share of this agent's memory");
+        }
         selection.ifPresent(found -> found.service().instances().stream()
                 .sorted(Comparator.comparing(
                         instance -> reasonToLeaveOut(instance, found).isEmpty()))

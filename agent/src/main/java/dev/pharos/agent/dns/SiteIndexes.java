@@ -121,9 +121,9 @@ public final class SiteIndexes implements AutoCloseable {
 
     /** Declares the metrics of all links of this site, and of where calls go. */
     public void addMetrics(ProgramMetrics metrics) {
-        metrics.add(
-                "truncated_services",
-                "Services whose records exceed their share of the memory.",
+        metrics.addSamples(
+                "service_truncated",
+                "1 for a service whose records exceed its share of the memory.",
                 budget::truncatedServices);
         metrics.add(
                 "preserved_instances",

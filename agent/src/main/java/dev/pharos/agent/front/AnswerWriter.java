@@ -21,7 +21,9 @@ public final class AnswerWriter extends Writer {
     private static final long MAX_LENGTH = AgentMemoryPlan.MAX_ANSWER_BYTES;
     private static final int TOO_LARGE = 507;
 
-    /** A list that is too long because of many ordinary services fails, so that clients keep the list that they have. */
+    /**
+     * A list that is too long because of many ordinary services fails, so that clients keep the list that they have.
+     */
     private static final long MIN_TRUNCATED_LENGTH = MAX_LENGTH / 32;
 
     private final StringBuilder text = new StringBuilder();

@@ -196,6 +196,8 @@ final class Users implements AutoCloseable {
                         RIGHTS_LIFETIME, () -> load(name, token, client), null, user -> note(name, user.rights())));
         return login.user().get().whenComplete((user, failure) -> {
             if (failure == null) {
+                // A user has one password, so an earlier one must not act on what the new one registers.
+                accepted.asMap().keySet().removeIf(earlier -> earlier.startsWith(name + ":"));
                 accepted.put(token, login);
             } else {
                 client.close();

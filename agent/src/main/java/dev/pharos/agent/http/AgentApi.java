@@ -74,11 +74,11 @@ public final class AgentApi implements AutoCloseable {
                             this::troubledDefinitions);
         }
 
-        /** Returns what the cluster refuses this agent: to read the registry, to register, or to follow a prefix. */
+        /** Returns what the cluster refuses the agent's own user. No other user may make the agent look unhealthy. */
         private List<String> refusals() {
             List<String> refusals = new ArrayList<>();
             index.followed().refusal().ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
-            statuses()
+            files.statuses().stream()
                     .filter(status -> status.state().equals("refused"))
                     .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
             proxy.ifPresent(proxy -> refusals.addAll(proxy.refusals()));

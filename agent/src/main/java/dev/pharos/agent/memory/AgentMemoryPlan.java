@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Divides the heap of the agent. Every limit that depends on the size of the heap is in this file, with its reason.
  *
- * <p>Copies and caches have limits that fit into the budget together, which the constructor checks. What they do not use
- * is the pool from which the agent's clients draw; see {@link HeapBudget}. Each method that returns a {@link FairBudget}
- * declares a part of the plan, so call it once.
+ * <p>Copies and caches have limits that fit into the budget together, which the constructor checks. What they do not
+ * use is the pool from which the agent's clients draw; see {@link HeapBudget}. Each method that returns a {@link
+ * FairBudget} declares a part of the plan, so call it once.
  */
 public final class AgentMemoryPlan implements AutoCloseable {
     private static final long MIB = 1 << 20;

@@ -26,7 +26,8 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
 
     private static final Pattern MEMORY =
             Pattern.compile("(?m)^pharos_agent_memory_(limit_)?bytes\\{part=\"(.*)\"} (\\d+)$");
-    private static final Pattern TRUNCATED = Pattern.compile("(?m)^pharos_agent_truncated_services ([1-9]\\d*)$");
+    private static final Pattern TRUNCATED =
+            Pattern.compile("(?m)^pharos_agent_service_truncated\\{service=\"(.*)\"} 1$");
 
     void run() throws InterruptedException {
         HttpClient http = HttpClient.newBuilder()
@@ -135,14 +136,13 @@ record AgentCheck(String address, Duration timeout, Diagnosis diagnosis) {
         TRUNCATED
                 .matcher(metrics)
                 .results()
-                .forEach(count -> diagnosis.add(
-                        "services-truncated",
+                .forEach(service -> diagnosis.add(
+                        "service-truncated",
                         false,
-                        "The agent ignores records of " + count.group(1)
-                                + " of the services, which exceed their share of its memory",
-                        "",
+                        "The agent ignores some instances of the service " + service.group(1),
+                        "Its records exceed its share of the agent's memory.",
                         new Remedy(
-                                "Make their instances smaller, or give the agent a larger heap. Its log names the services:",
-                                "journalctl -u pharos-agent | grep 'records of the service'")));
+                                "Register fewer or smaller instances, or give the agent a larger heap. To list them:",
+                                "pharos services list " + service.group(1).replaceAll("[^\\w.-]", "?"))));
     }
 }

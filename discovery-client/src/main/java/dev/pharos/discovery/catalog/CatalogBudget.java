@@ -1,6 +1,9 @@
 package dev.pharos.discovery.catalog;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import com.google.common.math.LongMath;
+import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.recipes.cache.PrefixCache;
@@ -27,8 +30,8 @@ import java.util.TreeSet;
  * The memory for the records of one or more catalogs. Any service can write records of any size and number, so each
  * record is charged for what it will take when it is decoded, before it is decoded.
  *
- * <p>A record that exceeds the limit of its service is left out. If the total is full, the largest service loses its last
- * records, so that it makes no difference which service was read first.
+ * <p>A record that exceeds the limit of its service is left out. If the total is full, the largest service loses its
+ * last records, so that it makes no difference which service was read first.
  *
  * <p>Thread-safe: this object's monitor guards all ledgers.
  *
@@ -59,7 +62,7 @@ public final class CatalogBudget {
             Comparator.<Holding>comparingLong(holding -> holding.bytes).thenComparingLong(holding -> holding.number));
     private long usedBytes;
     private long holdings;
-    private int truncatedServices;
+    private final Multiset<String> truncatedServices = TreeMultiset.create();
 
     private CatalogBudget(long totalBytes, long serviceBytes, long lostBytes) {
         this.totalBytes = totalBytes;
@@ -68,8 +71,8 @@ public final class CatalogBudget {
     }
 
     /**
-     * Returns a budget for a process that follows all services. Two thirds are for the records, and one service may take
-     * half of those. The rest is for lost instances, which are smaller without their stored form.
+     * Returns a budget for a process that follows all services. Two thirds are for the records, and one service may
+     * take half of those. The rest is for lost instances, which are smaller without their stored form.
      */
     public static CatalogBudget ofTotal(long bytes) {
         return new CatalogBudget(bytes / 3 * 2, bytes / 3, bytes / 3);
@@ -84,9 +87,11 @@ public final class CatalogBudget {
         return usedBytes + lostInstances.usedBytes();
     }
 
-    /** Returns the number of services that lack records. */
-    public synchronized int truncatedServices() {
-        return truncatedServices;
+    /** Returns a sample with the value 1 for each service that lacks records. */
+    public synchronized List<ProgramMetrics.Sample> truncatedServices() {
+        return truncatedServices.elementSet().stream()
+                .map(service -> new ProgramMetrics.Sample(Map.of("service", service), 1))
+                .toList();
     }
 
     /** Opens an account for the instances of a service that are kept although the registry has lost them. */
@@ -206,11 +211,12 @@ public final class CatalogBudget {
             if (truncated.size() < MAX_REPORTED_SERVICES
                     && service.length() <= MAX_REPORTED_CHARS
                     && truncated.add(service)) {
-                truncatedServices++;
+                truncatedServices.add(service);
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "some records of the service {0} are ignored, because they exceed its share of the memory ({1} KiB"
-                                + " at most). Register fewer or smaller instances, or give this process more memory for them",
+                        "some records of the service {0} are ignored, because they exceed its share of the memory"
+                                + " ({1} KiB at most). Register fewer or smaller instances, or give this process more"
+                                + " memory for them",
                         service,
                         serviceBytes >> 10);
             }
@@ -251,7 +257,7 @@ public final class CatalogBudget {
                 }
                 groups.clear();
                 evicted.clear();
-                truncatedServices -= truncated.size();
+                truncated.forEach(truncatedServices::remove);
                 truncated.clear();
                 isTruncated = false;
             }

@@ -86,6 +86,9 @@ public final class RegistryAccess {
                     cause,
                     "; to allow it: etcdctl role grant-permission " + permission);
         }
+        if (code == Status.Code.RESOURCE_EXHAUSTED) {
+            return failure(Reason.REGISTRY_UNREACHABLE, "has no room to " + action, cause, "");
+        }
         return LOGIN_FAILURES.contains(code)
                 ? failure(Reason.PERMISSION_DENIED, "refuses this client", cause, "")
                 : failure(Reason.REGISTRY_UNREACHABLE, "cannot be reached", cause, "");

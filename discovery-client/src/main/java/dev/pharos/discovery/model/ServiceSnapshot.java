@@ -110,8 +110,8 @@ public final class ServiceSnapshot {
     }
 
     /**
-     * Returns whether records of the service were left out, because they exceed the memory that this process has for one
-     * service. The instances that are here can still be called.
+     * Returns whether records of the service were left out, because they exceed the memory that this process has for
+     * one service. The instances that are here can still be called.
      */
     public boolean isTruncated() {
         return isTruncated;

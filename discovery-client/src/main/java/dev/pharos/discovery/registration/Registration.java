@@ -412,7 +412,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
     private void drain(DrainMode mode) {
         CompletableFuture<Long> written = key.whenPresent();
         Futures.awaitCompletion(written, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
-        String cause = written.isDone() ? "" : diagnose().join().getMessage();
+        String cause =
+                written.isDone() ? "its session has ended" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
             CompletableFuture<Void> acknowledged = ConsumerAckWaiter.whenAcked(
                     written.join(),

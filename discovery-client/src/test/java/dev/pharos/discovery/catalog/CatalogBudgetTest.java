@@ -105,7 +105,7 @@ final class CatalogBudgetTest {
             assertThat(catalog.rawSnapshot().size()).isLessThan(9);
         }
         assertThat(budget.usedBytes()).isZero();
-        assertThat(budget.truncatedServices()).isZero();
+        assertThat(budget.truncatedServices()).isEmpty();
     }
 
     /** The flood is read first, and there is room for all of the others only if it gives way. */

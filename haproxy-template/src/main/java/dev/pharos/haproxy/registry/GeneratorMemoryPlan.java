@@ -51,9 +51,9 @@ public final class GeneratorMemoryPlan {
     /** Declares the metrics of the plan. */
     public void addTo(ProgramMetrics metrics) {
         metrics.addMemory(budget);
-        metrics.add(
-                "truncated_services",
-                "Services whose records exceed their share of the memory.",
+        metrics.addSamples(
+                "service_truncated",
+                "1 for a service whose records exceed its share of the memory.",
                 registry::truncatedServices);
     }
 }

@@ -21,9 +21,9 @@ import java.util.Optional;
 
 /**
  * Rejects writes to the keys that a link has copied from another site, and names their home. The link's own
- * transactions have a condition on its election, and a user who may take part in that election. Such a user could take the link's
- * place, so the guard prevents mistakes, and permissions must prevent intent. Keys below {@code
- * sites/NAME/} are ordinary keys unless a link of that name exists.
+ * transactions have a condition on its election, and a user who may take part in that election. Such a user could take
+ * the link's place, so the guard prevents mistakes, and permissions must prevent intent. Keys below {@code sites/NAME/}
+ * are ordinary keys unless a link of that name exists.
  */
 public final class CopyGuard {
     private static final KeyRange ALL_COPIES = rangeOf(SiteKeys.COPIES);

@@ -30,7 +30,9 @@ public final class ResponseLimits {
         this(worker, responseMemory, refusalMemory, TIMEOUT);
     }
 
-    /** @param timeout after this time without progress, a call whose client doesn't read a long response is cancelled */
+    /**
+     * @param timeout after this time without progress, a call whose client doesn't read a long response is cancelled
+     */
     ResponseLimits(FairExecutor worker, FairBudget responseMemory, FairBudget refusalMemory, Duration timeout) {
         this.worker = worker;
         this.refusalMemory = refusalMemory;

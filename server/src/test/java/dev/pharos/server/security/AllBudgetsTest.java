@@ -38,9 +38,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Hostile tenants fill all parts of a member's memory plan at once, with the requests that take the most memory for their
- * length. They fill the calls first, so that the keys then take away memory that is already in use. A well-behaved tenant
- * must keep its lock and its registration.
+ * Hostile tenants fill all parts of a member's memory plan at once, with the requests that take the most memory for
+ * their length. They fill the calls first, so that the keys then take away memory that is already in use. A
+ * well-behaved tenant must keep its lock and its registration.
  */
 @Timeout(300)
 @Tag("long")

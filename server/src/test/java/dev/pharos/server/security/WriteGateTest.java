@@ -44,14 +44,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the rules for writes with every method of the {@link Rpc} table, over gRPC, in a multiplexed stream,  through the
- * JSON gateway, and with the routes of the v2 API. A new method is covered as soon as it has its row.
+ * Tests the rules for writes with every method of the {@link Rpc} table, over gRPC, in a multiplexed stream,  through
+ * the JSON gateway, and with the routes of the v2 API. A new method is covered as soon as it has its row.
  */
 @Timeout(120)
 final class WriteGateTest {
     /**
-     * A request that writes, for each method that an ordinary user may write with. {@code P/} is the prefix, {@code P/k}
-     * a key that was created at revision {@code REV}, and {@code P/q} a queue with an item. Lease 1 has no keys.
+     * A request that writes, for each method that an ordinary user may write with. {@code P/} is the prefix, {@code
+     * P/k} a key that was created at revision {@code REV}, and {@code P/q} a queue with an item. Lease 1 has no keys.
      */
     private static final Map<Rpc, String> WRITES = Map.ofEntries(
             entry(Rpc.PUT, "key: 'P/new'"),
@@ -312,8 +312,8 @@ final class WriteGateTest {
         prepare("data");
         root.call("Put", "key: 'data/leased' lease: 1");
         stopWrites();
-        String release =
-                "compare {key: 'data/leased' target: VALUE value: '%s'} success {request_delete_range {key: 'data/leased'}}";
+        String release = "compare {key: 'data/leased' target: VALUE value: '%s'}"
+                + " success {request_delete_range {key: 'data/leased'}}";
 
         assertThat(user.outcome("Txn", release.formatted("x".repeat(100_000)))).contains("quota exceeded");
         assertThat(user.outcome("Txn", release.formatted(""))).isEqualTo("OK");

@@ -217,17 +217,15 @@ public enum Rpc {
     private final String fullName;
     private final Effect effect;
     private final Requirement requirement;
-    private final int traits;
+    // The list is immutable.
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final List<Trait> traits;
 
     Rpc(String fullName, Effect effect, Requirement requirement, Trait... traits) {
         this.fullName = fullName;
         this.effect = effect;
         this.requirement = requirement;
-        int bits = 0;
-        for (Trait trait : traits) {
-            bits |= 1 << trait.ordinal();
-        }
-        this.traits = bits;
+        this.traits = List.of(traits);
     }
 
     /** Returns the method with a name of the form {@code package.Service/Method}; empty if it is unknown. */
@@ -261,7 +259,7 @@ public enum Rpc {
     }
 
     public boolean has(Trait trait) {
-        return (traits & 1 << trait.ordinal()) != 0;
+        return traits.contains(trait);
     }
 
     /** Returns whether a method descriptor stands for this method. */

@@ -5,7 +5,10 @@ import dev.pharos.wire.internal.ConsumerAck;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The programs of a tenant that follow one service through this member, and the key that speaks for them. Not thread-safe. */
+/**
+ * The programs of a tenant that follow one service through this member, and the key that speaks for them. Not
+ * thread-safe.
+ */
 final class FollowerGroup {
 
     final ByteString prefix;

@@ -69,8 +69,8 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
     private static final int MAX_SEARCHES = 32;
 
     /**
-     * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had a key
-     * of its own, each drain would cost a thousand writes.
+     * Stands for all addresses without a quota while authentication is disabled. If each of a thousand machines had a
+     * key of its own, each drain would cost a thousand writes.
      */
     private static final Tenant UNLIMITED_ADDRESSES = new Tenant(Tenant.Kind.ADDRESS, "followers");
 

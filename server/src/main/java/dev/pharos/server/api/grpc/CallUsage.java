@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts one call for {@code pharos top}: a unary one when its outcome is known, a stream as it goes. A request counts
- * for the first key that it may write, or else reads. The {@link WriteRecorder} counts what it has written. Thread-safe.
+ * for the first key that it may write, or else reads. The {@link WriteRecorder} counts what it has written.
+ * Thread-safe.
  */
 final class CallUsage implements Rpc.Footprint {
     /** The responses of a stream are counted together until they have this size. */

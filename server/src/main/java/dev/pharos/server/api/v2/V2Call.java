@@ -265,7 +265,7 @@ final class V2Call extends BodyAggregator {
             Code code = rejected.error() == EtcdError.REQUEST_TOO_LARGE ? Code.INVALID_FORM : Code.RAFT_INTERNAL;
             fail(code, rejected.error().message(), rejected.advice());
         } else if (failure instanceof StatusRuntimeException quota) {
-            fail(Code.RAFT_INTERNAL, String.valueOf(quota.getStatus().getDescription()), "");
+            respond(429, String.valueOf(quota.getStatus().getDescription()), "");
         } else if (failure instanceof RejectedExecutionException) {
             fail(Code.RAFT_INTERNAL, EtcdError.TOO_MANY_REQUESTS.message(), "");
         } else {

@@ -23,9 +23,10 @@ import java.util.function.LongConsumer;
  * Divides the heap of a member. Every limit that depends on the size of the heap is in this file, with its reason.
  *
  * <p>The <em>state</em> of a member arrives through the Raft log, so the member cannot refuse it. Its limits together
- * fit into the budget, which the constructor checks. Whatever the state does not use at the moment is the pool from which
- * <em>clients</em> draw; see {@link HeapBudget}. An empty member can therefore hold many more calls and connections than
- * a full one. Each method that returns a {@link FairBudget} declares a part of the plan, so call it once.
+ * fit into the budget, which the constructor checks. Whatever the state does not use at the moment is the pool from
+ * which
+ * <em>clients</em> draw; see {@link HeapBudget}. An empty member can therefore hold many more calls and connections
+ * than a full one. Each method that returns a {@link FairBudget} declares a part of the plan, so call it once.
  */
 public final class MemberMemoryPlan {
     private static final long MIB = 1 << 20;

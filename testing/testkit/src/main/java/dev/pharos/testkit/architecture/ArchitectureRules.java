@@ -8,7 +8,8 @@ import java.util.TreeSet;
 /**
  * The architecture rules of one module, checked together in its architecture test: no package cycles, no dependencies
  * except those of the {@link PackageMap}, no meaningless or duplicate class names, a package-info in every
- * package, no use of the heap's size outside a memory plan, and optionally pure packages and a maximum file size. Immutable: each method returns new rules.
+ * package, no use of the heap's size outside a memory plan, and optionally pure packages and a maximum file size.
+ * Immutable: each method returns new rules.
  *
  * <pre>{@code
  * ArchitectureRules.of(PackageMap.of("dev.pharos.example").allow("model").allow("core", "model"))

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * A memory budget that tenants share, so that the one that overdraws is rejected and the others continue. Thread-safe.
  *
  * <p><b>Shares.</b> An eighth is reserved for tenants that hold at most a thousandth. Of the rest, a tenant may hold
- * three quarters of what the others leave, or all of it with a single charge. So one tenant alone gets two thirds, and it
- * takes more than a hundred to leave nothing. The connections of a tenant divide its share by the same rule. Addresses
- * are cheap, so all strangers count as one tenant. So do all anonymous tenants, which get a sixteenth at most.
+ * three quarters of what the others leave, or all of it with a single charge. So one tenant alone gets two thirds, and
+ * it takes more than a hundred to leave nothing. The connections of a tenant divide its share by the same rule.
+ * Addresses are cheap, so all strangers count as one tenant. So do all anonymous tenants, which get a sixteenth at
+ * most.
  *
  * <p><b>Parent.</b> A budget that a {@link HeapBudget} has created also charges everything to the pool of its process,
  * in which tenants have shares by the same rule. A charge must fit into both. The pool also has memory that was

@@ -11,11 +11,11 @@ import java.util.stream.Stream;
  * The parent of all memory limits of a process. Each process has one class, its memory plan, that declares the parts of
  * its heap here. Thread-safe.
  *
- * <p>There are two kinds of parts. A <em>measured</em> part is state that the process cannot refuse, such as the keys of
- * a member. What the measured parts leave is the <em>pool</em>, from which the <em>shared</em> parts draw: the memory
- * that clients make the process hold. The limits of the shared parts add up to more than the pool, so that any one of
- * them can be large. Their use cannot: a charge that does not fit into the pool is rejected, and when the pool shrinks,
- * {@link #rebalance} evicts the calls and connections of the tenants that hold the most.
+ * <p>There are two kinds of parts. A <em>measured</em> part is state that the process cannot refuse, such as the keys
+ * of a member. What the measured parts leave is the <em>pool</em>, from which the <em>shared</em> parts draw: the
+ * memory that clients make the process hold. The limits of the shared parts add up to more than the pool, so that any
+ * one of them can be large. Their use cannot: a charge that does not fit into the pool is rejected, and when the pool
+ * shrinks, {@link #rebalance} evicts the calls and connections of the tenants that hold the most.
  */
 public final class HeapBudget {
     /** How often a process calls {@link #rebalance}. The heap above the capacity absorbs the growth in between. */

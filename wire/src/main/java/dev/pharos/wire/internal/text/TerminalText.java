@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 
 /**
  * Makes text safe for terminals and logs. Names and attributes come from services, which could otherwise send escape
- * sequences to an operator's terminal or forge lines. Output applies these methods where it is written, so commands need
- * not know which parts of their text are untrusted.
+ * sequences to an operator's terminal or forge lines. Output applies these methods where it is written, so commands
+ * need not know which parts of their text are untrusted.
  */
 public final class TerminalText {
     private static final Pattern CONTROL = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
