@@ -1,6 +1,7 @@
 package dev.pharos.agent.dns;
 
 import dev.pharos.agent.dns.DnsResponder.Transport;
+import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.budget.Tenant;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -33,7 +34,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Serves DNS at one address, over UDP and TCP, on one thread. Thread-safe. */
@@ -158,6 +158,6 @@ public final class DnsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        EventLoopShutdown.complete(loop);
     }
 }

@@ -13,6 +13,7 @@ import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
+import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.SiteLink;
@@ -36,7 +37,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -247,7 +247,7 @@ public final class Front implements AutoCloseable {
     @Override
     public void close() {
         users.close();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        EventLoopShutdown.complete(loop);
         renderer.shutdownNow();
     }
 }

@@ -1,5 +1,6 @@
 package dev.pharos.agent.listen;
 
+import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.dns.SrvRecord;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -31,7 +32,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Forwards TCP connections to the members without looking into them, like {@code etcd gateway}. TLS and client
@@ -153,7 +153,7 @@ public final class TcpGateway implements AutoCloseable {
     @Override
     public void close() {
         resolver.shutdownNow();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        EventLoopShutdown.complete(loop);
     }
 
     /** Copies what one side sends to the other one, and reads only as fast as that one takes it. */

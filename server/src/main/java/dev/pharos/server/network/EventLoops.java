@@ -1,5 +1,6 @@
 package dev.pharos.server.network;
 
+import dev.pharos.wire.internal.EventLoopShutdown;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /** Event loops that listeners and connections share. Uses epoll where it is available. */
 public final class EventLoops implements AutoCloseable {
@@ -198,6 +198,6 @@ public final class EventLoops implements AutoCloseable {
     /** Stops the event loops. Idempotent. */
     @Override
     public void close() {
-        group.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly(2 * CLOSE_MILLIS);
+        EventLoopShutdown.complete(group);
     }
 }

@@ -1,6 +1,7 @@
 package dev.pharos.server.process;
 
 import dev.pharos.server.observation.log.ServerLog;
+import dev.pharos.wire.internal.EventLoopShutdown;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -15,7 +16,6 @@ import io.netty.channel.unix.DomainSocketAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Notifies systemd of the state of this service, by the {@code sd_notify} protocol: datagrams to the socket that
@@ -88,14 +88,8 @@ public final class ServiceNotifier {
             await(channel.writeAndFlush(Unpooled.copiedBuffer(state, StandardCharsets.UTF_8)));
             await(channel.close());
         } finally {
-            stop(group);
+            EventLoopShutdown.begin(group);
         }
-    }
-
-    // The group's threads end by themselves; nothing depends on when.
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private static void stop(EventLoopGroup group) {
-        group.shutdownGracefully(0, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static Channel await(ChannelFuture future) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import dev.pharos.client.metrics.ClientMetrics;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.wire.internal.CallHeaders;
+import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import io.grpc.ClientCall;
@@ -24,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +112,7 @@ public final class ClusterChannel implements AutoCloseable {
                     Optional.empty(),
                     Optional.empty());
         } catch (RuntimeException unusable) {
-            eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            EventLoopShutdown.begin(eventLoops);
             throw unusable;
         }
     }
@@ -344,7 +344,7 @@ public final class ClusterChannel implements AutoCloseable {
         if (parent.isPresent()) {
             parent.get().children.remove(this);
         } else {
-            eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            EventLoopShutdown.begin(eventLoops);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.pharos.client.internal.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.value.Bytes;
 import io.netty.bootstrap.ServerBootstrap;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** The HTTP/1.1 server of the programs. It refuses the requests of web pages. */
@@ -171,6 +171,6 @@ public final class HttpService implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        EventLoopShutdown.complete(loop);
     }
 }

@@ -1,15 +1,19 @@
 package dev.pharos.client.internal.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.pharos.client.internal.program.HttpService.Reply;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.internal.budget.FairBudget;
+import io.netty.channel.EventLoopGroup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +30,32 @@ import org.junit.jupiter.api.Test;
 
 final class HttpServiceTest {
     private HttpService server = start(new HttpService.Limits(256, 65_536, 0, Duration.ofMinutes(1), false), 1 << 20);
+
+    @Test
+    void closing_frees_the_port_even_while_the_event_loop_is_busy() throws Exception {
+        EventLoopGroup loop = HttpService.newEventLoop();
+        HttpService busy = new HttpService(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.next()),
+                loop,
+                HttpConnections.forPages(),
+                connection -> {},
+                request -> new CompletableFuture<>());
+        int port = busy.port();
+        CountDownLatch running = new CountDownLatch(1);
+        loop.execute(() -> {
+            running.countDown();
+            while (!loop.isShuttingDown()) {
+                Thread.onSpinWait();
+            }
+        });
+        running.await();
+
+        busy.close();
+
+        assertThatCode(() -> new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close())
+                .doesNotThrowAnyException();
+    }
+
     private final BlockingQueue<HttpService.Request> parked = new LinkedBlockingQueue<>();
 
     HttpServiceTest() throws IOException {}

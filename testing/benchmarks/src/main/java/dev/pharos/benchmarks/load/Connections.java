@@ -1,5 +1,6 @@
 package dev.pharos.benchmarks.load;
 
+import dev.pharos.wire.internal.EventLoopShutdown;
 import dev.pharos.wire.proto.etcdserverpb.AuthGrpc;
 import dev.pharos.wire.proto.etcdserverpb.AuthenticateRequest;
 import io.grpc.CallOptions;
@@ -142,6 +143,6 @@ public final class Connections implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        EventLoopShutdown.complete(loop);
     }
 }

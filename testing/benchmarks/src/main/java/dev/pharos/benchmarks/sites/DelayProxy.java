@@ -1,5 +1,6 @@
 package dev.pharos.benchmarks.sites;
 
+import dev.pharos.wire.internal.EventLoopShutdown;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -78,6 +79,6 @@ final class DelayProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        EventLoopShutdown.complete(loop);
     }
 }
