@@ -18,7 +18,11 @@ public record CheckPolicy(List<HostAndPort> allowed) {
     private static final Pattern ENTRY =
             Pattern.compile("\\*|[\\w.-]+(:\\d{1,5})?|[\\p{XDigit}:]+|\\[[\\p{XDigit}:]+](:\\d{1,5})?");
 
-    /** @throws IllegalArgumentException if an entry is neither a host, a host with a port, nor {@code *} */
+    /**
+     * Reads the entries of the flag.
+     *
+     * @throws IllegalArgumentException if an entry is neither a host, a host with a port, nor {@code *}
+     */
     public static CheckPolicy parse(List<String> entries) {
         for (String entry : entries) {
             if (!ENTRY.matcher(entry).matches()) {

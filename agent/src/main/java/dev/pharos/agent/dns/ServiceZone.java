@@ -78,7 +78,11 @@ public final class ServiceZone implements DnsZone {
     /** A question for instances. A port's name counts only for instances that have it; for others it is a filter. */
     private record Selection(Service service, List<String> filter, String portOrFilter) {}
 
-    /** @param ownChecks returns why this machine's checks rule an instance out, or an empty text */
+    /**
+     * Creates the zone of a registry.
+     *
+     * @param ownChecks returns why this machine's checks rule an instance out, or an empty text
+     */
     public ServiceZone(
             Name origin, SiteIndexes sites, DnsOptions options, Function<ServiceInstance, String> ownChecks) {
         this.ownChecks = ownChecks;

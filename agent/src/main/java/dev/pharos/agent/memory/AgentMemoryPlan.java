@@ -91,7 +91,11 @@ public final class AgentMemoryPlan implements AutoCloseable {
         return budget;
     }
 
-    /** @param hasFronts whether Consul's or Eureka's API keeps each instance in its own form, too */
+    /**
+     * Returns the budget for the copy of the registry.
+     *
+     * @param hasFronts whether Consul's or Eureka's API keeps each instance in its own form, too
+     */
     public CatalogBudget registry(boolean hasFronts) {
         int forms = hasFronts ? 2 : 1;
         CatalogBudget records = CatalogBudget.ofTotal(REGISTRY_BYTES / forms);

@@ -21,7 +21,11 @@ public final class AuthOperations {
     private final WriteGate gate;
     private final long maxHeapBytes;
 
-    /** @param maxHeapBytes the memory for all users and roles */
+    /**
+     * Creates the operations of a member.
+     *
+     * @param maxHeapBytes the memory for all users and roles
+     */
     public AuthOperations(MemberContext member, WriteGate gate, long maxHeapBytes) {
         this.maxHeapBytes = maxHeapBytes;
         this.gate = gate;

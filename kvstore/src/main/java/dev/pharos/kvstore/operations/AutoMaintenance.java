@@ -53,7 +53,11 @@ public final class AutoMaintenance {
      */
     public record History(Duration minRetention, LongSupplier oldRevision) {}
 
-    /** @param history empty if something else compacts, or nothing should */
+    /**
+     * Creates the maintenance of a member.
+     *
+     * @param history empty if something else compacts, or nothing should
+     */
     public AutoMaintenance(MemberContext member, QuotaEnforcer quota, Optional<History> history, long nowNanos) {
         this.member = member;
         this.quota = quota;

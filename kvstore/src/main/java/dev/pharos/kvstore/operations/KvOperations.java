@@ -62,7 +62,11 @@ public final class KvOperations {
      */
     public record KvLimits(int maxTxnOperations, ResponseMemoryBudget responseMemory) {}
 
-    /** @param workers run reads that would block an event loop for too long */
+    /**
+     * Creates the operations of a member.
+     *
+     * @param workers run reads that would block an event loop for too long
+     */
     public KvOperations(MemberContext member, WriteGate gate, KvLimits limits, FairExecutor workers) {
         this.member = member;
         this.gate = gate;

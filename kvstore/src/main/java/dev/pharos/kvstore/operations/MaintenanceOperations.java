@@ -34,7 +34,11 @@ public final class MaintenanceOperations {
     private final LeaderTransfer transfer;
     private final Executor worker;
 
-    /** @param worker runs work that would block an event loop for too long */
+    /**
+     * Creates the operations of a member.
+     *
+     * @param worker runs work that would block an event loop for too long
+     */
     public MaintenanceOperations(
             MemberContext member,
             WriteGate gate,

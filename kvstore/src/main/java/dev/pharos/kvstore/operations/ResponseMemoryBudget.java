@@ -23,7 +23,11 @@ public final class ResponseMemoryBudget {
     private final FairBudget large;
     private final FairBudget small;
 
-    /** @param large the memory for all but small responses, which tenants also use for other things */
+    /**
+     * Creates a budget that charges responses by their size.
+     *
+     * @param large the memory for all but small responses, which tenants also use for other things
+     */
     public ResponseMemoryBudget(FairBudget large, FairBudget small) {
         this.large = large;
         this.maxBytes = large.maxChargeBytes();

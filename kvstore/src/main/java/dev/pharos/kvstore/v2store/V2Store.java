@@ -65,7 +65,11 @@ public final class V2Store {
     private Counter storedCounter;
     private boolean hasAuthChanged;
 
-    /** @param batch the store whose write batch takes the rows */
+    /**
+     * Opens the v2 store of a backend.
+     *
+     * @param batch the store whose write batch takes the rows
+     */
     public V2Store(Backend backend, MvccStore batch, ClusterState cluster) {
         this.backend = backend;
         this.cache = new V2NodeCache(batch.memoryLimits().v2CacheBytes());

@@ -43,7 +43,11 @@ public final class ConnectionLimit {
 
     private volatile Consumer<Channel> charge = connection -> {};
 
-    /** @param onRefused called for each refused or evicted connection, on an event loop; must not block */
+    /**
+     * Creates a limit for all connections and for those of one address.
+     *
+     * @param onRefused called for each refused or evicted connection, on an event loop; must not block
+     */
     public ConnectionLimit(int max, int maxPerAddress, WhenFull whenFull, Runnable onRefused) {
         this.maxPerAddress = maxPerAddress;
         this.whenFull = whenFull;

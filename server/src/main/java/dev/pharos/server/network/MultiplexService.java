@@ -37,7 +37,11 @@ public final class MultiplexService {
     private final Set<MultiplexStream> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
 
-    /** @param services those whose calls the stream carries */
+    /**
+     * Creates the service.
+     *
+     * @param services those whose calls the stream carries
+     */
     public MultiplexService(GrpcServerConfig services, FairBudget memory) {
         this.memory = memory;
         this.services = services;

@@ -27,7 +27,11 @@ public final class HttpConnections {
 
     private int count;
 
-    /** @param memory is charged for the connections; when it is exceeded, the address that holds the most loses some */
+    /**
+     * Creates an empty set of connections.
+     *
+     * @param memory is charged for the connections; when it is exceeded, the address that holds the most loses some
+     */
     public HttpConnections(HttpService.Limits limits, FairBudget memory) {
         this.limits = limits;
         this.memory = memory;

@@ -123,7 +123,11 @@ public final class HttpService implements AutoCloseable {
         this(address, newEventLoop(), HttpConnections.forPages(), setUp, handler);
     }
 
-    /** @param loop from {@link #newEventLoop}; it ends with this service */
+    /**
+     * Serves requests on a given event loop.
+     *
+     * @param loop from {@link #newEventLoop}; it ends with this service
+     */
     public HttpService(
             InetSocketAddress address,
             EventLoopGroup loop,

@@ -37,7 +37,11 @@ public final class ProgramMetrics {
         }
     }
 
-    /** @param prefix begins all names */
+    /**
+     * Creates an empty set of metrics.
+     *
+     * @param prefix begins all names
+     */
     public ProgramMetrics(String prefix) {
         this.prefix = prefix;
     }

@@ -102,7 +102,11 @@ public final class FollowerService extends FollowersGrpc.FollowersImplBase {
 
     private record FollowerId(Tenant tenant, long id) {}
 
-    /** @param memory is charged for the followers */
+    /**
+     * Creates the service without followers.
+     *
+     * @param memory is charged for the followers
+     */
     public FollowerService(
             KvOperations kv,
             LeaseOperations leases,

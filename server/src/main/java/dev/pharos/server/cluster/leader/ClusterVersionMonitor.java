@@ -33,7 +33,11 @@ public final class ClusterVersionMonitor {
     private CompletableFuture<?> decision = CompletableFuture.completedFuture(null);
     private String currentVersion;
 
-    /** @param onChange called with {@code X.Y} each time the cluster version changes */
+    /**
+     * Creates the monitor of a member.
+     *
+     * @param onChange called with {@code X.Y} each time the cluster version changes
+     */
     public ClusterVersionMonitor(
             MemberContext member, PeerVersionCollector peerVersions, ServerLog log, Consumer<String> onChange) {
         this.onChange = onChange;

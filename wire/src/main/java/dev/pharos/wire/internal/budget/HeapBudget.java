@@ -31,7 +31,11 @@ public final class HeapBudget {
     /** A part of the heap, with its limit and its current use in bytes. */
     public record Part(String name, boolean isShared, long limitBytes, LongSupplier usedBytes) {}
 
-    /** @param capacityBytes must leave the garbage collector a part of the heap */
+    /**
+     * Creates a budget without shares.
+     *
+     * @param capacityBytes must leave the garbage collector a part of the heap
+     */
     public HeapBudget(long capacityBytes) {
         this.capacityBytes = capacityBytes;
         this.pool = new FairBudget(null, capacityBytes, MIN_SHARE_BYTES, tenant -> {});
@@ -58,7 +62,11 @@ public final class HeapBudget {
         return share(name, limitBytes, tenant -> {});
     }
 
-    /** @param onRefusal is told of each charge that is rejected; must not block */
+    /**
+     * Adds a share that reports its refusals.
+     *
+     * @param onRefusal is told of each charge that is rejected; must not block
+     */
     public FairBudget share(String name, long limitBytes, Consumer<Tenant> onRefusal) {
         FairBudget budget = new FairBudget(pool, limitBytes, 0, onRefusal);
         parts.add(new Part(name, true, limitBytes, budget::usedBytes));

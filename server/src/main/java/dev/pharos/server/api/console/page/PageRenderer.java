@@ -82,7 +82,11 @@ public final class PageRenderer {
     private final Sources sources;
     private final FairBudget memory;
 
-    /** @param memory is charged for what pages decode and build */
+    /**
+     * Creates a renderer for the pages of one member.
+     *
+     * @param memory is charged for what pages decode and build
+     */
     public PageRenderer(Sources sources, FairBudget memory) {
         this.memory = memory;
         this.sources = sources;
