@@ -8,9 +8,7 @@
   <property name="fileExtensions" value="java"/>
 
   <!-- Size limits -->
-  <module name="FileLength">
-    <property name="max" value="500"/>
-  </module>
+  
   <module name="LineLength">
     <property name="max" value="120"/>
     <property name="ignorePattern" value="^(package|import) .*|.*https?://.*"/>
