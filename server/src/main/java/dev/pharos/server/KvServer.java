@@ -211,8 +211,7 @@ public final class KvServer implements AutoCloseable {
         LeadershipListener leadership = createLeadershipListener();
         this.member = startRaftNode(bootstrap, raftStorage, network, membership, leadership);
 
-        this.authenticator =
-                resources.register(new Authenticator(member, options.security(), componentOptions.memory(), log));
+        this.authenticator = resources.register(createAuthenticator());
         ClientApiFactory apis = createServices(membership, peerClient);
         WebConsole console = resources.register(apis.createConsole(dataDir, tls, observers));
         MemberHealthAdapter health = createHealth();
@@ -227,6 +226,10 @@ public final class KvServer implements AutoCloseable {
         this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
         startPromotion(sources);
+    }
+
+    private Authenticator createAuthenticator() {
+        return new Authenticator(member, options.security(), componentOptions.memory(), log);
     }
 
     /** Only now: after a restart of all members, the time of their start must not count against the leases. */

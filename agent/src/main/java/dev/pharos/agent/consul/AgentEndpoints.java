@@ -130,7 +130,7 @@ final class AgentEndpoints {
             String id = "service:" + service.id() + (given.size() > 1 ? ":" + (checks.size() + 1) : "");
             checks.add(CheckDefinition.parse(check, id, "Service '" + service.name() + "' check", false));
         }
-        call.user().requireWrite(local.keysOf(LocalServices.Key.of(service)));
+        call.user().requireWrite(local.keysOf(LocalServices.ServiceKey.of(service)));
         return local.register(call.user(), service, checks, !call.flag("replace-existing-checks"));
     }
 

@@ -73,7 +73,7 @@ import org.jspecify.annotations.Nullable;
 // The ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class LocalServices implements AutoCloseable {
-    static final Key NODE = new Key("", "");
+    static final ServiceKey NODE = new ServiceKey("", "");
 
     private static final System.Logger LOG = System.getLogger(LocalServices.class.getName());
     static final int MAX_CHECKS_OF_INSTANCE = 16;
@@ -108,13 +108,13 @@ public final class LocalServices implements AutoCloseable {
     public record Clients(DiscoveryClient own, Client forCallers, DiscoveryKeys keys) {}
 
     /** Identifies a registration, as its key in the registry does. */
-    record Key(String name, String id) implements Comparable<Key> {
-        static Key of(ConsulService service) {
-            return new Key(service.name(), service.id());
+    record ServiceKey(String name, String id) implements Comparable<ServiceKey> {
+        static ServiceKey of(ConsulService service) {
+            return new ServiceKey(service.name(), service.id());
         }
 
         @Override
-        public int compareTo(Key other) {
+        public int compareTo(ServiceKey other) {
             return id.equals(other.id) ? name.compareTo(other.name) : id.compareTo(other.id);
         }
     }
@@ -126,8 +126,8 @@ public final class LocalServices implements AutoCloseable {
      * @param token of the owner, as {@code NAME:PASSWORD}; empty for the node, and if the cluster had no users
      */
     record Entry(@Nullable ConsulService service, SortedMap<String, CheckDefinition> checks, String token) {
-        Key key() {
-            return service == null ? NODE : Key.of(service);
+        ServiceKey key() {
+            return service == null ? NODE : ServiceKey.of(service);
         }
 
         String owner() {
@@ -176,7 +176,7 @@ public final class LocalServices implements AutoCloseable {
         }
     }
 
-    private record CheckKey(Key service, String id) {}
+    private record CheckKey(ServiceKey service, String id) {}
 
     /** The timers and the probe of a check. */
     private static final class Runner {
@@ -203,13 +203,14 @@ public final class LocalServices implements AutoCloseable {
     private final PublishedInstances published;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, new DefaultThreadFactory("consul-services", true));
-    private final NavigableMap<Key, Entry> entries = new TreeMap<>(Map.of(NODE, new Entry(null, new TreeMap<>(), "")));
+    private final NavigableMap<ServiceKey, Entry> entries =
+            new TreeMap<>(Map.of(NODE, new Entry(null, new TreeMap<>(), "")));
 
     /** By the ID of the check, and then by its service. */
-    private final Table<String, Key, Runner> runners = HashBasedTable.create();
+    private final Table<String, ServiceKey, Runner> runners = HashBasedTable.create();
 
     /** Counts the reviews in a row at which the owner of a registration lacked the permission. */
-    private final Multiset<Key> doubted = HashMultiset.create();
+    private final Multiset<ServiceKey> doubted = HashMultiset.create();
 
     private final Map<String, Long> bytesByName = new ConcurrentHashMap<>();
 
@@ -278,13 +279,13 @@ public final class LocalServices implements AutoCloseable {
         return entries.values();
     }
 
-    Entry get(Key key) {
+    Entry get(ServiceKey key) {
         return Objects.requireNonNull(entries.get(key));
     }
 
     /** Returns the registrations of all owners that have an ID; only the node for the empty one. */
     List<Entry> withId(String id) {
-        return entries.tailMap(new Key("", id)).values().stream()
+        return entries.tailMap(new ServiceKey("", id)).values().stream()
                 .takeWhile(entry -> entry.key().id().equals(id))
                 .toList();
     }
@@ -295,7 +296,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /** Returns the keys that a user must be allowed to write in order to change a registration. */
-    KeyRange keysOf(Key key) {
+    KeyRange keysOf(ServiceKey key) {
         return key.equals(NODE)
                 ? KeyRange.prefix(Bytes.fromUtf8(keys.rootPrefix()))
                 : KeyRange.single(Bytes.fromUtf8(keys.key(
@@ -314,7 +315,7 @@ public final class LocalServices implements AutoCloseable {
                 .filter(entry ->
                         entry.owner().equals(caller.name()) && !entry.name().equals(service.name()))
                 .findAny();
-        Entry before = Optional.ofNullable(entries.get(Key.of(service)))
+        Entry before = Optional.ofNullable(entries.get(ServiceKey.of(service)))
                 .or(() -> renamed)
                 .orElse(new Entry(service, new TreeMap<>(), ""));
         Entry next = new Entry(service, before.checks(), caller.token()).change(all -> {
@@ -455,14 +456,14 @@ public final class LocalServices implements AutoCloseable {
         DurableFiles.replace(fileOf(entry.key()), json.toString());
     }
 
-    private Path fileOf(Key key) {
+    private Path fileOf(ServiceKey key) {
         return place.folder()
                 .resolve(Hashing.sha256().hashString(key.name() + "/" + key.id(), StandardCharsets.UTF_8) + ".json");
     }
 
     /** A check that is defined as before goes on, so that a program can't stop its timers by registering often. */
     private CompletableFuture<?> apply(Entry next) {
-        Key key = next.key();
+        ServiceKey key = next.key();
         Entry before = entries.put(key, next);
         count(next, 1);
         if (before != null) {
@@ -507,7 +508,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     private void timeRemoval(Runner runner, CheckDefinition check) {
-        Key service = runner.check.service();
+        ServiceKey service = runner.check.service();
         if (check.state().health() != Health.FAILING) {
             runner.removal.cancel(false);
         } else if (runner.removal.isDone() && !check.deregisterAfter().isZero() && !service.equals(NODE)) {
@@ -518,7 +519,7 @@ public final class LocalServices implements AutoCloseable {
         }
     }
 
-    private void drop(Key service, String reason) {
+    private void drop(ServiceKey service, String reason) {
         LOG.log(System.Logger.Level.WARNING, "deregistering {0} of {1}: {2}", service.id(), service.name(), reason);
         deregister(service);
     }
@@ -539,7 +540,7 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /** Takes a result of a check that exists. Only a change of its health is written. */
-    CompletableFuture<?> report(Key service, String checkId, Health health, String output) {
+    CompletableFuture<?> report(ServiceKey service, String checkId, Health health, String output) {
         Runner runner = Objects.requireNonNull(runners.get(checkId, service));
         CompletableFuture<?> written = setState(runner, health, output);
         restartTimers(runner, definition(runner));
@@ -565,7 +566,7 @@ public final class LocalServices implements AutoCloseable {
         return written;
     }
 
-    private CompletableFuture<?> publish(Key key) {
+    private CompletableFuture<?> publish(ServiceKey key) {
         Entry entry = get(key);
         if (entry.service == null) {
             return CompletableFuture.allOf(entries.keySet().stream()
@@ -579,7 +580,7 @@ public final class LocalServices implements AutoCloseable {
         return published.put(new ConsulInstance(node, entry.service, checks), place.zone(), entry.token());
     }
 
-    CompletableFuture<?> deregister(Key key) {
+    CompletableFuture<?> deregister(ServiceKey key) {
         Entry entry = entries.get(key);
         if (entry == null || entry.service == null) {
             return UNCHANGED;
@@ -619,7 +620,7 @@ public final class LocalServices implements AutoCloseable {
         for (Entry entry : entries.values().stream()
                 .filter(each -> each.token().equals(token))
                 .toList()) {
-            Key key = entry.key();
+            ServiceKey key = entry.key();
             if (user.filter(owner -> owner.rights().mayWrite(keysOf(key))).isPresent()) {
                 doubted.setCount(key, 0);
             } else if (doubted.add(key, 1) + 1 >= REVIEWS_UNTIL_DROP) {

@@ -1,6 +1,6 @@
 package dev.pharos.agent.consul;
 
-import dev.pharos.agent.consul.LocalServices.Key;
+import dev.pharos.agent.consul.LocalServices.ServiceKey;
 import dev.pharos.agent.front.RefusedException;
 import dev.pharos.agent.registration.FailingInstances;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
@@ -61,9 +61,9 @@ final class PublishedInstances {
     private final ScheduledExecutorService thread;
 
     /** An instance stays here while it drains, and its registration is used again if it returns. */
-    private final Map<Key, Published> registrations = new ConcurrentHashMap<>();
+    private final Map<ServiceKey, Published> registrations = new ConcurrentHashMap<>();
 
-    private final Map<Key, Future<?>> draining = new HashMap<>();
+    private final Map<ServiceKey, Future<?>> draining = new HashMap<>();
 
     /** The registrations of each name, with those that are still being closed. */
     private final Map<String, Integer> counts = new HashMap<>();
@@ -110,7 +110,7 @@ final class PublishedInstances {
     }
 
     boolean has(ConsulService service) {
-        return registrations.containsKey(Key.of(service));
+        return registrations.containsKey(ServiceKey.of(service));
     }
 
     int count(String name) {
@@ -131,7 +131,7 @@ final class PublishedInstances {
     }
 
     CompletableFuture<?> put(ConsulInstance next, String zone, String token) {
-        Key key = Key.of(next.service());
+        ServiceKey key = ServiceKey.of(next.service());
         Optional.ofNullable(draining.remove(key)).ifPresent(end -> end.cancel(false));
         Published before = registrations.get(key);
         Registration registration = before == null ? null : before.registration();
@@ -184,7 +184,7 @@ final class PublishedInstances {
 
     /** Without the notice that it drains, consumers would take many deregistrations for a mass loss. */
     CompletableFuture<?> remove(ConsulService service) {
-        Key key = Key.of(service);
+        ServiceKey key = ServiceKey.of(service);
         Published published = Objects.requireNonNull(registrations.get(key));
         Registration registration = published.registration();
         failing.onDeregistered(registration.instance());
@@ -193,14 +193,14 @@ final class PublishedInstances {
         return written(registration).exceptionally(refused -> null);
     }
 
-    private void close(Key key, Published published) {
+    private void close(ServiceKey key, Published published) {
         draining.remove(key);
         registrations.remove(key);
 
         closeLater(key, published);
     }
 
-    private void closeLater(Key key, Published published) {
+    private void closeLater(ServiceKey key, Published published) {
         CompletableFuture.runAsync(
                         () -> published.registration().close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY), background)
                 .whenCompleteAsync(

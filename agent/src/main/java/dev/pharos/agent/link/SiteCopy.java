@@ -32,6 +32,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +72,9 @@ final class SiteCopy {
     private final NavigableMap<Bytes, Bytes> values = new TreeMap<>();
 
     private final Map<String, Long> groupBytes = new HashMap<>();
-    private volatile long bytes;
+
+    /** The metrics read it on another thread. */
+    private final AtomicLong bytes = new AtomicLong();
 
     private final Map<Bytes, Change> staged = new LinkedHashMap<>();
     private long stagedBytes;
@@ -127,7 +130,7 @@ final class SiteCopy {
 
     /** Thread-safe. */
     long bytes() {
-        return bytes;
+        return bytes.get();
     }
 
     Optional<Bytes> get(Bytes key) {
@@ -215,7 +218,7 @@ final class SiteCopy {
                 ? values.put(key, change.value().get().compact())
                 : values.remove(key);
         long growth = change.bytes() - (before == null ? 0 : sizeOf(key, before));
-        bytes = bytes + growth;
+        bytes.addAndGet(growth);
         groupBytes.compute(options.groupOf(key), (group, size) -> {
             long sum = growth + (size == null ? 0 : size);
             return sum == 0 ? null : sum;
@@ -232,7 +235,8 @@ final class SiteCopy {
                                 .orElse(0L)));
         requireSize(
                 options,
-                bytes + growth.values().stream().mapToLong(Long::longValue).sum());
+                bytes.get()
+                        + growth.values().stream().mapToLong(Long::longValue).sum());
         boolean onlyRemoves =
                 changes.stream().filter(change -> change.value().isEmpty()).count() == growth.size();
         if (!onlyRemoves && (written > allowance || System.nanoTime() - allowanceEndNanos > 0)) {

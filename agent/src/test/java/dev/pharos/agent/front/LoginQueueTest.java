@@ -43,8 +43,8 @@ final class LoginQueueTest {
     @Test
     void wrong_passwords_stay_below_the_rates_at_which_members_reject_the_agent() {
         for (int guess = 0; guess < 100; guess++) {
-            logIn("root", "10.0.0.1", false);
-            logIn("user" + guess, "10.0.0.2", false);
+            var unusedForOneName = logIn("root", "10.0.0.1", false);
+            var unusedForManyNames = logIn("user" + guess, "10.0.0.2", false);
         }
 
         pass(2950);

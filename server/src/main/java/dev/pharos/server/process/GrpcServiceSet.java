@@ -91,15 +91,12 @@ public final class GrpcServiceSet implements AutoCloseable {
         ComponentOptions componentOptions = context.componentOptions();
         WorkerPools pools = context.pools();
         ServerOptions options = componentOptions.options();
-        int maxRequestBytes = options.service().limits().maxRequestBytes();
-        this.quota = new QuotaEnforcer(
-                member,
-                options.storage().quotaBytes().orElse(0),
-                componentOptions.memory().keyBytes(),
-                options.storage().compaction().autoMaintenance());
+
+        this.quota = createQuotaEnforcer(member, componentOptions);
         this.gate =
                 new WriteGate(member, context.quotas(), quota, new WriteRecorder(member, auditLog, context.traffic()));
         this.kv = createKv(member, gate, context);
+        int maxRequestBytes = options.service().limits().maxRequestBytes();
         RangeCallHandler ranges = new RangeCallHandler(kv, pools.readers(), maxRequestBytes);
         LeaseRenewals renewals = new LeaseRenewals(member.applied().leases(), member.ownWrites());
         this.snapshots = new SnapshotStreamer(() -> Backup.of(store.backend()), member.listener()::snapshotSent);
@@ -121,13 +118,7 @@ public final class GrpcServiceSet implements AutoCloseable {
         this.cluster = new ClusterOperations(
                 member, gate, strictness(options), context.reachability(), leaderForwarder, Clock.systemUTC());
         DowngradeOperations downgrades = new DowngradeOperations(member, gate);
-        long clusterId = member.applied().headerFactory().clusterId();
-        this.peerApi = new PeerApiRouter(
-                new PromotionRequestHandler(clusterId, cluster),
-                new LeaseRequestHandler(leases),
-                new HashKvRequestHandler(clusterId, maintenance),
-                new DowngradeRequestHandler(clusterId, downgrades),
-                hub);
+        this.peerApi = createPeerApi(member, maintenance, downgrades);
         this.followers = startFollowers(kv, leases, hub, context);
         Supplier<LocalKvClient> localClient = () -> new InProcessKvClient(
                 kv,
@@ -143,11 +134,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 this.leases.bindService(),
                 new ClusterService(cluster).bindService(),
                 new MaintenanceService(maintenance, downgrades, snapshots).bindService(),
-                new AuthService(
-                                new AuthOperations(
-                                        member, gate, componentOptions.memory().userBytes()),
-                                context.authenticator())
-                        .bindService(),
+                createAuthService(member, gate, context).bindService(),
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
                 new TurnService(localClient).bindService(),
@@ -155,6 +142,31 @@ public final class GrpcServiceSet implements AutoCloseable {
                 followers.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),
                 ProtoReflectionServiceV1.newInstance().bindService());
+    }
+
+    private static QuotaEnforcer createQuotaEnforcer(MemberContext member, ComponentOptions options) {
+        var storage = options.options().storage();
+        return new QuotaEnforcer(
+                member,
+                storage.quotaBytes().orElse(0),
+                options.memory().keyBytes(),
+                storage.compaction().autoMaintenance());
+    }
+
+    private static AuthService createAuthService(MemberContext member, WriteGate gate, ServiceContext context) {
+        long maxBytes = context.componentOptions().memory().userBytes();
+        return new AuthService(new AuthOperations(member, gate, maxBytes), context.authenticator());
+    }
+
+    private PeerApiRouter createPeerApi(
+            MemberContext member, MaintenanceOperations maintenance, DowngradeOperations downgrades) {
+        long clusterId = member.applied().headerFactory().clusterId();
+        return new PeerApiRouter(
+                new PromotionRequestHandler(clusterId, cluster),
+                new LeaseRequestHandler(leaseOperations),
+                new HashKvRequestHandler(clusterId, maintenance),
+                new DowngradeRequestHandler(clusterId, downgrades),
+                hub);
     }
 
     private static KvOperations createKv(MemberContext member, WriteGate gate, ServiceContext context) {

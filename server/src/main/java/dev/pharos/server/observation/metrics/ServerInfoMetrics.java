@@ -56,7 +56,7 @@ public final class ServerInfoMetrics {
 
     /** Exports a part of the member's memory plan. */
     public void memoryPart(HeapBudget.Part part) {
-        memory.with(part.name()).setSource(part.usedBytes()::getAsLong);
+        memory.with(part.name()).setSource(part.usedBytes());
         memoryLimits.with(part.name()).set(part.limitBytes());
     }
 
