@@ -37,7 +37,10 @@ public final class CopyGuard {
     static void check(
             MemberContext member, Caller caller, InternalRaftRequestOrBuilder command, RequestedChanges changes) {
         for (SiteKeys site : changedCopies(member, changes)) {
-            if (!isOfLink(member, caller, command, site)) {
+            TxnRequest txn = command.getTxn();
+            boolean isAllowed = dependsOnElection(member, caller, txn, site)
+                    && (requiresKey(txn.getCompare(0)) || removesLink(changes, site));
+            if (!isAllowed) {
                 throw readOnly(site).asRuntimeException();
             }
         }
@@ -69,10 +72,8 @@ public final class CopyGuard {
                         .toList();
     }
 
-    private static boolean isOfLink(
-            MemberContext member, Caller caller, InternalRaftRequestOrBuilder command, SiteKeys site) {
-        TxnRequest txn = command.getTxn();
-        if (txn.getCompareCount() == 0 || txn.getFailureCount() > 0 || !requiresKey(txn.getCompare(0))) {
+    private static boolean dependsOnElection(MemberContext member, Caller caller, TxnRequest txn, SiteKeys site) {
+        if (txn.getCompareCount() == 0 || txn.getFailureCount() > 0) {
             return false;
         }
         Bytes leaderKey = Bytes.fromByteString(txn.getCompare(0).getKey());
@@ -87,6 +88,11 @@ public final class CopyGuard {
         return condition.getTarget() == Compare.CompareTarget.CREATE
                 && condition.getResult() == Compare.CompareResult.EQUAL
                 && condition.getCreateRevision() > 0;
+    }
+
+    /** Whether the changes only delete, among others the state of a link, as {@code pharos sites remove} does. */
+    private static boolean removesLink(RequestedChanges changes, SiteKeys site) {
+        return changes.puts().isEmpty() && changes.deletions().stream().anyMatch(rangeOf(site.linkPrefix())::covers);
     }
 
     private static boolean changesCopy(List<KeyRange> writes, SiteKeys site) {
