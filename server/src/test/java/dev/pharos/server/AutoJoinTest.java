@@ -11,6 +11,7 @@ import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import dev.pharos.wire.proto.etcdserverpb.MemberAddRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
+import dev.pharos.wire.proto.etcdserverpb.MemberRemoveRequest;
 import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,7 +23,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -160,6 +163,25 @@ class AutoJoinTest {
                 return false;
             }
         });
+    }
+
+    @Test
+    void a_learner_that_was_removed_can_be_added_again_at_once() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(home.resolve("first"));
+                LocalClusterClient client = new LocalClusterClient(cluster.member(0))) {
+            ClusterGrpc.ClusterBlockingStub members = ClusterGrpc.newBlockingStub(client.channel());
+            MemberAddRequest learner = MemberAddRequest.newBuilder()
+                    .addPeerURLs("http://127.0.0.1:1")
+                    .setIsLearner(true)
+                    .build();
+            Set<Long> ids = new HashSet<>();
+            for (int round = 0; round < 3; round++) {
+                long id = members.memberAdd(learner).getMember().getID();
+                ids.add(id);
+                members.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+            }
+            assertThat(ids).hasSize(3);
+        }
     }
 
     @Test

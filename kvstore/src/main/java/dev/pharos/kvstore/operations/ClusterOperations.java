@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * Lists and changes the members of the cluster. Invalid changes are rejected immediately if this member can tell, and
@@ -83,7 +84,12 @@ public final class ClusterOperations {
     public CompletionStage<MemberAddResponse> add(Principal principal, List<String> peerUrls, Kind kind) {
         requireFreeUrls(peerUrls, 0);
         check.ifPresent(rules -> rules.requireMayAdd(state(), kind));
-        long id = ClusterIds.forAddedMember(peerUrls, clock.instant().getEpochSecond());
+        // The ID depends on the second, so a member with these URLs that was removed a moment ago would have the same.
+        long id = LongStream.iterate(clock.instant().getEpochSecond(), second -> second + 1)
+                .map(second -> ClusterIds.forAddedMember(peerUrls, second))
+                .filter(candidate -> !state().removed().contains(candidate))
+                .findFirst()
+                .orElseThrow();
         var added = new ClusterMember(id, "", peerUrls, List.of(), kind);
         MemberAddRequest request =
                 MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).build();
