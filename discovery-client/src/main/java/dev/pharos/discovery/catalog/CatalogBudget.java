@@ -161,6 +161,10 @@ public final class CatalogBudget {
         private final InstanceCodec codec;
         private final Map<Group, Holding> groups = new HashMap<>();
         private final Set<String> truncated = new HashSet<>();
+
+        /** What the metrics show. Unlike the set above, it is not emptied when a reload begins. */
+        private Set<String> reported = Set.of();
+
         private final List<Bytes> evicted = new ArrayList<>();
         private Runnable evictionListener = () -> {};
         private boolean isTruncated;
@@ -211,7 +215,7 @@ public final class CatalogBudget {
             if (truncated.size() < MAX_REPORTED_SERVICES
                     && service.length() <= MAX_REPORTED_CHARS
                     && truncated.add(service)) {
-                truncatedServices.add(service);
+
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "some records of the service {0} are ignored, because they exceed its share of the memory"
@@ -257,7 +261,7 @@ public final class CatalogBudget {
                 }
                 groups.clear();
                 evicted.clear();
-                truncated.forEach(truncatedServices::remove);
+
                 truncated.clear();
                 isTruncated = false;
             }
@@ -270,10 +274,20 @@ public final class CatalogBudget {
             }
         }
 
-        /** Returns the services that lack records. */
-        Set<String> truncated() {
+        /** Returns the services that lack records, and reports them. Call it only while no load is in progress. */
+        Set<String> publishTruncated() {
             synchronized (CatalogBudget.this) {
-                return Set.copyOf(truncated);
+                withdrawReport();
+                reported = Set.copyOf(truncated);
+                truncatedServices.addAll(reported);
+                return reported;
+            }
+        }
+
+        void withdrawReport() {
+            synchronized (CatalogBudget.this) {
+                reported.forEach(truncatedServices::remove);
+                reported = Set.of();
             }
         }
 

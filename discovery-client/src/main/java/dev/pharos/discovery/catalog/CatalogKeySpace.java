@@ -73,7 +73,11 @@ final class CatalogKeySpace {
     }
 
     Set<String> truncatedServices() {
-        return ledger.truncated();
+        return ledger.publishTruncated();
+    }
+
+    void close() {
+        ledger.withdrawReport();
     }
 
     PrefixCache openLinks(Client client, String linkPrefix) {

@@ -519,5 +519,6 @@ public final class ServiceCatalog implements AutoCloseable {
         }
         sites.close();
         cache.close();
+        keySpace.close();
     }
 }
