@@ -24,8 +24,8 @@ final class MasterReloader implements Reloader {
 
     @Override
     public long reload(HaproxyWorker worker, Duration timeout) throws IOException, InterruptedException {
-        ProcessList before = list();
         PollTimer timer = new PollTimer(timeout);
+        ProcessList before = listWhenUp(timer);
         String answer = askForReload(timeout);
         if (answer.contains(FAILED)) {
             throw new IOException("HAProxy refused the configuration: " + alerts(answer));
@@ -47,6 +47,17 @@ final class MasterReloader implements Reloader {
             return master.ask("reload", timeout);
         } catch (SocketException failure) {
             return "";
+        }
+    }
+
+    /** A reload that somebody else has requested resets the connections of the master. */
+    private ProcessList listWhenUp(PollTimer timer) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return list();
+            } catch (SocketException reset) {
+                timer.pause("the master of HAProxy keeps closing the connection: " + reset.getMessage());
+            }
         }
     }
 
