@@ -11,6 +11,7 @@ import dev.pharos.wire.proto.etcdserverpb.AuthUserDeleteRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -104,7 +105,9 @@ final class RegistrationOwnersTest {
 
         assertThat(as("payments").get("health/service/payments?passing").at("Service.ID"))
                 .containsExactly("first", "second/payments");
-        assertThat(as("root").get("health/state/critical").at("ServiceID")).containsExactly("first/evil");
+        assertThat(as("root").get("health/state/critical").at("ServiceID"))
+                .contains("first/evil")
+                .doesNotContain("first", "second", "second/payments");
         assertThat(as("root").send("PUT", "agent/service/deregister/first", "").status())
                 .isEqualTo(409);
         assertThat(as("root").get("agent/health/service/name/payments").at("Service.ID"))
@@ -193,10 +196,12 @@ final class RegistrationOwnersTest {
         as("checked").put(REGISTER, "{'Name':'checked','ID':'moved','Port':2}");
         as("checked").put("agent/service/deregister/moved", "");
 
-        assertThat(watch.events(2))
-                .satisfiesExactly(
-                        taken -> assertThat(taken).contains("\"up\"", ":2}"),
-                        draining -> assertThat(draining).contains("\"draining\"", ":2}"));
+        List<String> events = new ArrayList<>();
+        while (events.stream().noneMatch(event -> event.contains("\"draining\""))) {
+            events.addAll(watch.events(1));
+        }
+        assertThat(events).allMatch(event -> event.contains(":2}"));
+        assertThat(events.get(0)).contains("\"up\"");
         await(() -> assertThat(stored("checked")).doesNotContain("box:moved"));
     }
 

@@ -177,9 +177,11 @@ final class AutoMaintenanceTest {
         assertThat(alarms()).isOne();
 
         members.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
-        pass(HOUR);
 
-        assertThat(alarms()).isZero();
+        Await.until(() -> {
+            pass(HOUR);
+            return alarms() == 0;
+        });
     }
 
     @Test

@@ -32,7 +32,8 @@ public final class RecordingStreamObserver<T> implements StreamObserver<T> {
     public T next() throws InterruptedException {
         T message = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (message == null) {
-            throw new AssertionError("no message arrived in time");
+            throw new AssertionError(
+                    "no message arrived in time" + (end.isDone() ? "; the stream has ended with " + end.join() : ""));
         }
         return message;
     }

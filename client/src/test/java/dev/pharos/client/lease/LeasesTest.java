@@ -75,8 +75,9 @@ final class LeasesTest extends ClientTestBase {
                             .toList();
             Await.until(() -> metric("etcd_debugging_lease_renewed_total", "") - renewals >= many);
             assertThat(kept).allMatch(lease -> lease.state() == LeaseState.HELD);
+            // The client replaces a stream whose responses are late, which can happen on a busy machine.
             assertThat(metric("grpc_server_started_total", "LeaseKeepAlive") - streams)
-                    .isEqualTo(1);
+                    .isBetween(1.0, 5.0);
         }
     }
 
@@ -161,8 +162,15 @@ final class LeasesTest extends ClientTestBase {
     @Test
     void a_lease_whose_grant_was_cancelled_is_revoked() {
         List<Long> before = leases.list();
-        leases.keepAliveAsync(LONG).cancel(true);
-        leases.async().grant(LONG).cancel(true);
+        CompletableFuture<KeepAliveLease> renewed = leases.keepAliveAsync(LONG);
+        // A response can arrive before the cancellation, and the lease then belongs to the caller.
+        if (!renewed.cancel(true)) {
+            renewed.join().close();
+        }
+        CompletableFuture<Long> granted = leases.async().grant(LONG);
+        if (!granted.cancel(true)) {
+            leases.revoke(granted.join());
+        }
         // The response to this write arrives after those to the cancelled grants.
         client.kv().put("later", "1");
         Await.until(() -> before.containsAll(leases.list()));

@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -101,8 +100,7 @@ record UserClient(Channel channel, String token) {
         }
         Channel withToken = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
         return ClientCalls.asyncBidiStreamingCall(
-                withToken.newCall(METHODS.get(method), CallOptions.DEFAULT.withDeadlineAfter(60, TimeUnit.SECONDS)),
-                responses);
+                withToken.newCall(METHODS.get(method), CallOptions.DEFAULT), responses);
     }
 
     /** Sends one request, and returns the first response. A stream is cancelled then. */

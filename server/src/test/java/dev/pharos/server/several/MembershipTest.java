@@ -16,6 +16,7 @@ import dev.pharos.wire.proto.etcdserverpb.MemberUpdateRequest;
 import dev.pharos.wire.proto.etcdserverpb.MoveLeaderRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -184,7 +185,19 @@ class MembershipTest {
         long thirdId = third.id();
         long secondId = second.id();
         third.process().kill9();
-        awaitRefusal(EtcdError.UNHEALTHY, () -> ProcessCluster.add(first, "http://127.0.0.1:1", Kind.LEARNER));
+        // The member accepts the learner until it has noticed the crash.
+        Await.until("a learner is refused", () -> {
+            try {
+                remove(
+                        first,
+                        ProcessCluster.add(first, "http://127.0.0.1:1", Kind.LEARNER)
+                                .getMember()
+                                .getID());
+                return false;
+            } catch (StatusRuntimeException refusal) {
+                return EtcdError.UNHEALTHY.message().equals(refusal.getStatus().getDescription());
+            }
+        });
         assertRefused(EtcdError.UNHEALTHY, () -> ProcessCluster.add(first, "http://127.0.0.1:1", Kind.VOTER));
         assertRefused(EtcdError.UNHEALTHY, () -> remove(first, secondId));
 
