@@ -16,10 +16,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +56,7 @@ final class ConsulDifferentialTest {
                         .isNotEmpty());
                 // The agent shows the checks of its node only while that has an instance.
                 both("PUT", "agent/service/register", "{'Name':'first'}");
+                compareFields();
                 for (int round = 0; round < 1000; round++) {
                     change();
                     IntStream.range(0, 6).forEach(each -> read(randomRead()));
@@ -66,6 +70,63 @@ final class ConsulDifferentialTest {
         } finally {
             consul.destroyForcibly().waitFor();
         }
+    }
+
+    /** Typed clients reject an answer that lacks a field, even where the values must differ from Consul's. */
+    private void compareFields() {
+        both(
+                "PUT",
+                "agent/service/register",
+                "{'Name':'typed','Address':'10.0.0.1','Port':1,'Tags':['t'],'Check':{'TTL':'1h'}}");
+        both("PUT", "kv/typed", "v");
+        await(() -> assertThat(theirs.get("health/checks/typed").at("CheckID")).isNotEmpty());
+        List<String> missing = new ArrayList<>();
+        for (String path : List.of(
+                "agent/self",
+                "agent/members",
+                "agent/services",
+                "agent/checks",
+                "agent/service/typed",
+                "agent/health/service/id/typed",
+                "agent/health/service/name/typed",
+                "catalog/nodes",
+                "catalog/node/box",
+                "catalog/node-services/box",
+                "catalog/service/typed",
+                "health/service/typed",
+                "health/checks/typed",
+                "health/node/box",
+                "health/state/any",
+                "kv/typed")) {
+
+            Set<String> expected = fieldsOf(theirs.get(path));
+            expected.removeAll(fieldsOf(ours.get(path)));
+            expected.forEach(field -> missing.add(path + ": " + field));
+        }
+        assertThat(missing).isEmpty();
+        both("PUT", "agent/service/deregister/typed", "");
+    }
+
+    private static Set<String> fieldsOf(Answer answer) {
+        Stream<String> headers = answer.headers().map().keySet().stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .filter(name -> name.startsWith("x-consul"));
+        return Stream.concat(headers, fieldsOf(JsonParser.parseString(answer.body()), ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Leaves out maps whose keys are data, or internals of Consul. */
+    private static Stream<String> fieldsOf(JsonElement json, String path) {
+        if (json instanceof JsonObject object && !path.matches(".*/(DebugConfig|Stats|Tags|Meta)")) {
+            return object.entrySet().stream()
+                    .filter(field -> !field.getKey().equals("consul"))
+                    .flatMap(field -> Stream.concat(
+                            Stream.of(path + "/" + field.getKey()),
+                            fieldsOf(field.getValue(), path + "/" + field.getKey())));
+        }
+        return json instanceof JsonArray array
+                ? array.asList().stream().flatMap(item -> fieldsOf(item, path))
+                : Stream.empty();
     }
 
     private String any(String... choices) {
@@ -256,7 +317,7 @@ final class ConsulDifferentialTest {
                             INDEXES.contains(name) || (name.equals("ID") && object.has("Datacenter"))
                                     ? ""
                                     : plain(value, name)));
-            fields.remove("ContentHash");
+            fields.replace("ContentHash", "");
             // Both write a new output to the catalog only with other changes, and not with the same ones.
             fields.computeIfPresent(
                     "Output", (name, value) -> object.get("ModifyIndex").getAsLong() > 0 ? null : value);

@@ -6,6 +6,7 @@ import static dev.pharos.agent.front.RefusedException.require;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Multiset;
+import com.google.common.hash.Hashing;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.pharos.agent.consul.LocalServices.Entry;
@@ -18,6 +19,7 @@ import dev.pharos.discovery.health.probe.Health;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -176,6 +178,12 @@ final class AgentEndpoints {
                                         .with("Server", false)
                                         .with("Version", VERSION))
                         .with("DebugConfig", Map.of())
+                        .with(
+                                "Coord",
+                                object("Vec", Collections.nCopies(8, 0))
+                                        .with("Error", 1.5)
+                                        .with("Adjustment", 0)
+                                        .with("Height", 1e-5))
                         .with("Member", member())
                         .with("Stats", Map.of())
                         .with("Meta", ConsulInstance.Node.META)
@@ -193,15 +201,25 @@ final class AgentEndpoints {
                     throw new RefusedException(
                             501, "waiting for a hash isn't supported; wait for an index of /v1/health/service/NAME");
                 }
-                yield call.reply(services(call)
-                        .map(AgentEndpoints::serviceOf)
-                        .filter(service -> service.id().equals(call.argument()))
-                        .findFirst()
-                        .orElseThrow(() -> unknownService(call.argument()))
-                        .toJson());
+                yield withContentHash(
+                        call,
+                        services(call)
+                                .map(AgentEndpoints::serviceOf)
+                                .filter(service -> service.id().equals(call.argument()))
+                                .findFirst()
+                                .orElseThrow(() -> unknownService(call.argument()))
+                                .toJson());
             }
             default -> health(call, route.equals("health/service/id/"));
         };
+    }
+
+    private static Reply withContentHash(ConsulRequest call, JsonObject service) {
+        String hash = Hashing.farmHashFingerprint64()
+                .hashString(service.toString(), StandardCharsets.UTF_8)
+                .toString();
+        service.addProperty("ContentHash", hash);
+        return call.reply(service).with(Map.of("X-Consul-ContentHash", hash));
     }
 
     private JsonObject member() {
@@ -210,13 +228,22 @@ final class AgentEndpoints {
                 .with("Addr", node.address())
                 .with("Port", 0)
                 .with("Status", 1)
+                .with("ProtocolMin", 1)
+                .with("ProtocolMax", 5)
+                .with("ProtocolCur", 2)
+                .with("DelegateMin", 2)
+                .with("DelegateMax", 5)
+                .with("DelegateCur", 4)
                 .with(
                         "Tags",
                         object("dc", node.site())
                                 .with("id", node.id())
                                 .with("role", "node")
                                 .with("build", VERSION + ":")
-                                .with("vsn", "2"))
+                                .with("segment", "")
+                                .with("vsn", "2")
+                                .with("vsn_min", "2")
+                                .with("vsn_max", "3"))
                 .build();
     }
 
@@ -275,7 +302,11 @@ final class AgentEndpoints {
         List<JsonObject> items = found.stream()
                 .map(entry -> object("AggregatedStatus", Check.statusOf(healthOf(entry)))
                         .with("Service", serviceOf(entry).toJson())
-                        .with("Checks", checksOf(entry))
+                        .with(
+                                "Checks",
+                                checksOf(entry).stream()
+                                        .map(AgentEndpoints::withEmptyDefinition)
+                                        .toList())
                         .build())
                 .toList();
         JsonElement json = !isById
@@ -286,7 +317,25 @@ final class AgentEndpoints {
                 ? Reply.of(200, "text/plain", Check.statusOf(worst).getBytes(StandardCharsets.UTF_8))
                 : call.reply(json);
         int status = found.isEmpty() ? 404 : worst == Health.PASSING ? 200 : worst == Health.DEGRADED ? 429 : 503;
-        return new Reply(status, body.headers(), body.body());
+        String reason = found.isEmpty() ? "Not found" : Check.statusOf(worst);
+        return new Reply(status, body.headers(), body.body()).with(Map.of("X-Consul-Reason", reason));
+    }
+
+    /** In this answer only, Consul spells out the fields of a definition, and leaves them empty. */
+    private static JsonObject withEmptyDefinition(JsonObject check) {
+        check.add(
+                "Definition",
+                object("Interval", "0s")
+                        .with("Timeout", "0s")
+                        .with("DeregisterCriticalServiceAfter", "0s")
+                        .with("HTTP", "")
+                        .with("Header", Map.of())
+                        .with("Method", "")
+                        .with("Body", "")
+                        .with("TLSSkipVerify", false)
+                        .with("TCP", "")
+                        .build());
+        return check;
     }
 
     private Health healthOf(Entry entry) {

@@ -153,8 +153,13 @@ record ConsulRequest(Request request, User user, String argument) {
     /** @param absence for how long the cluster has been away */
     static Map<String, String> headers(long index, Duration absence) {
         return Map.of(
-                "X-Consul-Index", Long.toString(index),
-                "X-Consul-KnownLeader", Boolean.toString(absence.isZero()),
-                "X-Consul-LastContact", Long.toString(absence.toMillis()));
+                "X-Consul-Index",
+                Long.toString(index),
+                "X-Consul-KnownLeader",
+                Boolean.toString(absence.isZero()),
+                "X-Consul-Effective-Consistency",
+                absence.isZero() ? "leader" : "stale",
+                "X-Consul-LastContact",
+                Long.toString(absence.toMillis()));
     }
 }
