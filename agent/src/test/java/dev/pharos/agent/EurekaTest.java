@@ -9,8 +9,13 @@ import dev.pharos.agent.ApiClient.Answer;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
+import dev.pharos.testkit.await.Await;
 import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -21,6 +26,7 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +117,36 @@ final class EurekaTest {
                     .map(status -> status + "_" + Collections.frequency(known.values(), status) + "_")
                     .collect(Collectors.joining());
             assertThat(delta.at("applications.apps__hashcode")).containsExactly(counts);
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    @Timeout(400)
+    void a_client_is_not_taken_for_another_one_behind_the_same_load_balancer() throws Exception {
+        client.kv().put("discovery/quiet/instances/q", TestSite.instance("10.0.0.1"));
+        await(() -> assertThat(ONE.get("apps").body()).contains("QUIET"));
+        ApiClient regular = new ApiClient(
+                ONE.port(), ONE.base(), List.of("Accept", "application/json", "X-Forwarded-For", "10.0.0.7"));
+        // The change leaves the delta after three minutes.
+        for (int part = 1; part <= 4; part++) {
+            Instant end = Instant.now().plusSeconds(46);
+            Await.until(() -> Stream.of(ONE, regular)
+                                    .filter(each ->
+                                            each.get("apps/delta").body().contains("QUIET"))
+                                    .count()
+                            == 0
+                    || Instant.now().isAfter(end));
+        }
+        assertThat(regular.get("apps/delta").body()).doesNotContain("QUIET");
+
+        assertThat(regular.with("X-Forwarded-For", "10.0.0.8").get("apps/delta").body())
+                .contains("QUIET");
+        try (Socket other = new Socket(InetAddress.getLoopbackAddress(), ONE.port())) {
+            String request = String.join(
+                    "\r\n", "GET /eureka/apps/delta HTTP/1.1", "Host: localhost", "Connection: close", "", "");
+            other.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            assertThat(other.getInputStream()).asString(StandardCharsets.UTF_8).contains("QUIET");
         }
     }
 

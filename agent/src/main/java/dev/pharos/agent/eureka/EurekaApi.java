@@ -35,6 +35,7 @@ public final class EurekaApi implements HttpService.Handler {
     private static final Pattern BASE = Pattern.compile("^/+eureka(/+v2)?/+");
     private static final Pattern SLASHES = Pattern.compile("/+");
     private static final Pattern TIME = Pattern.compile("\\d{1,18}");
+    private static final int MAX_FORWARDED_CHARS = 100;
     private static final int MAX_CLIENTS = 100_000;
 
     private final Front front;
@@ -42,8 +43,8 @@ public final class EurekaApi implements HttpService.Handler {
     private final Applications applications;
 
     /**
-     * The addresses and users whose last fetch the delta still reaches back to. Counts alone would miss a replaced
-     * instance.
+     * The clients whose last fetch the delta still reaches back to. Counts alone would miss a replaced instance. Many
+     * clients can share an address, so a client is known by its connection, unless a load balancer names it.
      */
     private final Cache<Object, Boolean> recentClients = Caffeine.newBuilder()
             .maximumSize(MAX_CLIENTS)
@@ -85,7 +86,13 @@ public final class EurekaApi implements HttpService.Handler {
         Predicate<Entry> isReadable = entry -> user.rights().mayRead(keys.servicePrefix(entry.source.service()));
         Supplier<Stream<Entry>> all = () -> state.instances().filter(isReadable);
         String name = path.size() > 1 ? path.get(1) : "";
-        Object client = List.of(user.tenant(request), request.client(), user.rights());
+        String forwardedFor = request.header("X-Forwarded-For");
+        Object client = List.of(
+                forwardedFor.isEmpty() || forwardedFor.length() > MAX_FORWARDED_CHARS
+                        ? request.connection()
+                        : forwardedFor,
+                request.client(),
+                user.rights());
         boolean isDelta = path.equals(List.of("apps", "delta"));
         boolean isRecent = isDelta && recentClients.getIfPresent(client) != null && state.hasAllChanges();
         AnswerCache.Question question =

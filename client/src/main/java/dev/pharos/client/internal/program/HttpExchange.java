@@ -177,7 +177,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
     private void handle(ChannelHandlerContext ctx, HttpRequest head) {
         Request request;
         try {
-            request = parse(head);
+            request = parse(head, ctx.channel().id().asLongText());
         } catch (IllegalArgumentException malformed) {
             refuse(ctx, 400, "the path is malformed: " + malformed.getMessage());
             return;
@@ -194,7 +194,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private Request parse(HttpRequest head) {
+    private Request parse(HttpRequest head, String connectionId) {
         String target = head.uri().startsWith("/") ? head.uri() : head.uri().replaceFirst("^https?://[^/]*", "");
         QueryStringDecoder uri = new QueryStringDecoder(target, StandardCharsets.UTF_8, true, MAX_PARAMETERS + 1, true);
         if (uri.parameters().values().stream().mapToInt(values -> values.size()).sum() > MAX_PARAMETERS) {
@@ -211,6 +211,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                 head.headers(),
                 content,
                 connection.client,
+                connectionId,
                 abandoned);
     }
 

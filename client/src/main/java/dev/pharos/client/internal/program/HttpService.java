@@ -55,6 +55,7 @@ public final class HttpService implements AutoCloseable {
             HttpHeaders headers,
             Bytes body,
             Tenant client,
+            String connection,
             CompletableFuture<Void> abandoned) {
         /** Returns the first value of a parameter, which is empty if the query has only its name. */
         public Optional<String> parameter(String name) {
