@@ -122,7 +122,7 @@ final class NodeAgent {
 
         parts.listen("DNS", "--dns-addr", options.dnsAddress, address -> new DnsServer(address, responder));
         openHttp(new AgentApi.Sources(
-                files, () -> registered.map(LocalServices::statuses).orElse(List.of()), index, metrics, proxy));
+                files, () -> registered.map(LocalServices::statuses).orElse(List.of()), sites, metrics, proxy));
         Future<?> unused = timer.scheduleWithFixedDelay(files::scan, 0, 1, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,

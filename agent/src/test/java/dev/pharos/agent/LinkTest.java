@@ -155,20 +155,39 @@ final class LinkTest {
 
     @Test
     @Tag("long")
-    void after_a_compaction_only_the_differences_are_written() throws IOException {
+    void a_broken_link_marks_its_answers_and_after_a_compaction_writes_only_the_differences() throws Exception {
         a.export("orders", "stays", "goes");
-        link();
+        a.export("pay", "10.1.0.1");
+        b.put("discovery/pay/settings", "{\"failover\":\"a\"}");
+        TestAgent agent = link();
+        agent.awaitAnswer("pay.service.pharos", Type.A, "10.1.0.1");
+        assertThat(agent.explain("pay.service.pharos")).isEmpty();
         b.awaitState("a", SERVICES, State.CURRENT);
         line.block();
         long before = b.put("mark", "");
         a.client.kv().delete("discovery/orders/instances/goes");
         a.export("orders", "stays", "comes");
         a.client.kv().compact(a.put("other", ""));
+        for (String name : List.of("pay.service.pharos", "pay.service.a.pharos")) {
+            await(() -> assertThat(agent.explain(name)).contains("STALE_ANSWER"));
+            assertThat(agent.lookUp(name, Type.A)).containsExactly("10.1.0.1");
+        }
+        assertThat(agent.call("GET", "/health", "").body()).contains("stale: the copy of discovery/ from the site a");
+        List<String> reports = new CopyOnWriteArrayList<>();
+        try (Watcher watcher = b.client.watch(
+                WatchOptions.prefix(SiteKeys.LINKS),
+                batch -> batch.events()
+                        .forEach(event -> reports.add(event.keyValue().value().toUtf8())))) {
+            watcher.ready().join();
 
-        line.heal();
+            line.heal();
 
-        b.awaitCopy(a, SERVICES);
+            b.awaitCopy(a, SERVICES);
+            watcher.syncAsync().join();
+        }
+        assertThat(reports).noneMatch(report -> report.contains("compacted"));
         assertThat(changesOf(SERVICES, before)).containsExactly("put comes", "drain goes", "delete goes");
+        await(() -> assertThat(agent.explain("pay.service.pharos")).isEmpty());
     }
 
     @Test

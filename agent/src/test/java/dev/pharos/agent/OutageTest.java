@@ -18,12 +18,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.xbill.DNS.Message;
 import org.xbill.DNS.Type;
 
 /** The cluster goes away and comes back. */
@@ -50,12 +48,12 @@ class OutageTest {
                 assertThat(healths)
                         .as("the health of an idle agent, for longer than it takes to be stale")
                         .containsExactly(200);
-                assertThat(explanation(agent.ask(NAME, Type.A))).isEmpty();
+                assertThat(agent.explain(NAME)).isEmpty();
                 cluster.member(0).stop();
                 Set<List<String>> answers = new HashSet<>();
                 TestAgent.await(() -> {
                     answers.add(agent.lookUp(NAME, Type.A));
-                    assertThat(explanation(agent.ask(NAME, Type.A))).contains("STALE_ANSWER", "last answered");
+                    assertThat(agent.explain(NAME)).contains("STALE_ANSWER", "last answered");
                 });
                 assertThat(answers).containsExactly(List.of("10.0.0.1"));
                 assertThat(agent.lookUp("new.service.pharos", Type.A)).containsExactly("SERVFAIL");
@@ -68,8 +66,7 @@ class OutageTest {
                 cluster.member(0).start();
                 TestAgent.await(() -> client.kv().put("discovery/orders/instances/b", "{host:'10.0.0.2',ports:{p:1}}"));
                 agent.awaitAnswer(NAME, Type.A, "10.0.0.1", "10.0.0.2");
-                TestAgent.await(
-                        () -> assertThat(explanation(agent.ask(NAME, Type.A))).isEmpty());
+                TestAgent.await(() -> assertThat(agent.explain(NAME)).isEmpty());
             }
         }
     }
@@ -78,24 +75,19 @@ class OutageTest {
         AgentLifecycle fromDisk = agent.start(endpoint);
         try (fromDisk) {
             agent.awaitAnswer(NAME, Type.A, "10.0.0.1");
-            assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered");
+            assertThat(agent.explain(NAME)).contains("last answered");
         }
         AgentLifecycle strict = agent.start(endpoint, "--dns-max-stale=15s");
         try (strict) {
-            TestAgent.await(
-                    () -> assertThat(explanation(agent.ask(NAME, Type.A))).contains("last answered"));
+            TestAgent.await(() -> assertThat(agent.explain(NAME)).contains("last answered"));
             assertThat(agent.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
         }
         TestAgent fresh = TestAgent.in(agent.folder().resolve("fresh"));
         AgentLifecycle withoutCopy = fresh.start(endpoint);
         try (withoutCopy) {
-            assertThat(explanation(fresh.ask(NAME, Type.A))).contains("has not answered yet");
+            assertThat(fresh.explain(NAME)).contains("has not answered yet");
             assertThat(fresh.lookUp(NAME, Type.A)).containsExactly("SERVFAIL");
         }
-    }
-
-    private static String explanation(Message response) {
-        return response.getOPT().getOptions().stream().map(Object::toString).collect(Collectors.joining());
     }
 
     @Test

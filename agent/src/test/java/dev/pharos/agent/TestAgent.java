@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.xbill.DNS.DClass;
@@ -99,6 +100,13 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
 
     Message ask(String name, int type) throws IOException {
         return resolver().send(question(name, type));
+    }
+
+    /** Returns the extended errors of the answer for a name. */
+    String explain(String name) throws IOException {
+        return ask(name, Type.A).getOPT().getOptions().stream()
+                .map(Object::toString)
+                .collect(Collectors.joining());
     }
 
     /** Returns the data of the answers, sorted; or the response code if there are none. */

@@ -5,6 +5,7 @@ import dev.pharos.agent.dns.ServiceIndex.Service;
 import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
+import dev.pharos.wire.registry.SiteLink;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -199,8 +200,21 @@ public final class ServiceZone implements DnsZone {
             return chosen.isEmpty()
                     ? Optional.empty()
                     : Optional.of(
-                            answer(name, type, shuffle(chosen), selection, site).withAge(age));
+                            answer(name, type, shuffle(chosen), selection, site).withAge(withLinks(age, chosen)));
         });
+    }
+
+    /** An instance of another site is only as current as the link that copies it. */
+    private Duration withLinks(Duration age, List<Instance> instances) {
+        return instances.stream()
+                .map(instance -> instance.registered().site())
+                .distinct()
+                .flatMap(site -> sites.link(site).stream())
+                .filter(link -> link.state() != SiteLink.State.CURRENT)
+                .flatMap(link -> Stream.of(
+                        DnsResponder.STALE_AFTER.plusSeconds(1),
+                        link.age(Instant.now()).orElse(age)))
+                .reduce(age, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
 
     private List<Instance> choose(List<Instance> instances, Selection selection) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import dev.pharos.agent.dns.DnsResponder;
 import dev.pharos.agent.dns.DnsZone;
 import dev.pharos.agent.dns.ServiceIndex;
+import dev.pharos.agent.dns.SiteIndexes;
 import dev.pharos.agent.proxy.EtcdProxy;
 import dev.pharos.agent.registration.ServiceDefinitionFolder;
 import dev.pharos.client.internal.program.HttpService;
@@ -13,10 +14,12 @@ import dev.pharos.client.internal.program.HttpService.Reply;
 import dev.pharos.client.internal.program.HttpService.Request;
 import dev.pharos.client.internal.program.ProgramMetrics;
 import dev.pharos.wire.registry.InstanceAttributes;
+import dev.pharos.wire.registry.SiteLink;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,14 +56,18 @@ public final class AgentApi implements AutoCloseable {
      *
      * @param files the definitions of the operator
      * @param registered gives those that have come through Consul's API
-     * @param index the services of this agent's own site
+     * @param sites the services of this agent's own site, and its links
      */
     public record Sources(
             ServiceDefinitionFolder files,
             Supplier<List<ServiceDefinitionFolder.Status>> registered,
-            ServiceIndex index,
+            SiteIndexes sites,
             ProgramMetrics metrics,
             Optional<EtcdProxy> proxy) {
+        private ServiceIndex index() {
+            return sites.local();
+        }
+
         /** Declares the metrics of the agent's state. Call it once. */
         public void addMetrics() {
             metrics.add("registry_age_seconds", "Time since the registry last answered.", this::registryAgeSeconds)
@@ -77,7 +84,7 @@ public final class AgentApi implements AutoCloseable {
         /** Returns what the cluster refuses the agent's own user. No other user may make the agent look unhealthy. */
         private List<String> refusals() {
             List<String> refusals = new ArrayList<>();
-            index.followed().refusal().ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
+            index().followed().refusal().ifPresent(reason -> refusals.add("the registry refuses the agent: " + reason));
             files.statuses().stream()
                     .filter(status -> status.state().equals("refused"))
                     .forEach(status -> refusals.add(status.label() + ": " + status.problem()));
@@ -90,7 +97,7 @@ public final class AgentApi implements AutoCloseable {
         }
 
         private double registryAgeSeconds() {
-            Duration age = index.age();
+            Duration age = index().age();
             return age.equals(DnsZone.NEVER_FILLED) ? Double.POSITIVE_INFINITY : (double) age.toSeconds();
         }
 
@@ -167,7 +174,17 @@ public final class AgentApi implements AutoCloseable {
         }
         return age.compareTo(DnsResponder.STALE_AFTER) > 0
                 ? Reply.text(503, "the registry last answered " + age.toSeconds() + " s ago")
-                : Reply.text(200, "ok");
+                : Reply.text(200, staleCopies().orElse("ok"));
+    }
+
+    /** The status stays 200, because all agents have the same copies, and a restart or another agent would not help. */
+    private Optional<String> staleCopies() {
+        return sources.sites()
+                .links()
+                .filter(link -> link.state() == SiteLink.State.STALE || link.state() == SiteLink.State.DROPPED)
+                .map(link -> "stale: the copy of " + link.prefix() + " from the site " + link.site() + " is "
+                        + link.describe(Instant.now()))
+                .reduce((one, other) -> one + "\n" + other);
     }
 
     private Reply metrics() {

@@ -13,8 +13,6 @@ import dev.pharos.recipes.session.Session;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.ExponentialBackoff;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +98,9 @@ public final class ImportLink implements AutoCloseable {
         LOG.log(System.Logger.Level.INFO, "this agent runs {0}", options);
         LinkReporter reporter = new LinkReporter(source, leadership.guard());
         KeySelector keys = new KeySelector(options);
-        ExponentialBackoff backoff = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(30));
+        // Separate, so that a long outage does not delay the first retry after a refusal.
+        ExponentialBackoff reconnects = new ExponentialBackoff(Duration.ofMillis(100), MAX_RECONNECT_DELAY);
+        ExponentialBackoff refusals = new ExponentialBackoff(Duration.ofMillis(100), Duration.ofSeconds(30));
         long turnEndNanos = System.nanoTime() + turns.nextDelay().toNanos();
         while (leadership.isHeld()) {
             Optional<RuntimeException> failure = runSession(leadership, reporter, keys);
@@ -109,16 +109,17 @@ public final class ImportLink implements AutoCloseable {
             }
             if (reporter.takeSuccess()) {
                 mayResume = true;
-                backoff.reset();
+                reconnects.reset();
+                refusals.reset();
                 turns.reset();
                 turnEndNanos = System.nanoTime() + turns.nextDelay().toNanos();
             }
-            Duration delay = backoff.nextDelay();
+
             if (failure.isPresent() && !onFailure(failure.get(), leadership, reporter, turnEndNanos)) {
                 return;
             }
             boolean isRefusal = failure.isPresent() && !isTransient(failure.get());
-            Thread.sleep((isRefusal ? delay : Collections.min(List.of(delay, MAX_RECONNECT_DELAY))).toMillis());
+            Thread.sleep((isRefusal ? refusals : reconnects).nextDelay().toMillis());
         }
     }
 

@@ -80,6 +80,12 @@ final class LinkSession {
                 write(List.of(), last.withUrls(source.urls()));
             }
             return follow(feed);
+        } catch (CallFailedException failure) {
+            // The source was compacted or restored since the checkpoint, which is no fault of the link.
+            if (isOtherHistory(failure)) {
+                return true;
+            }
+            throw failure;
         }
     }
 

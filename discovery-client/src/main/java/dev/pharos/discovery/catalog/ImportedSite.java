@@ -33,7 +33,7 @@ final class ImportedSite implements SiteOverlay {
         }
         List<Site> alone = List.of(SiteFailover.siteOf(site.site(), link, stored));
         return stored.withSites(
-                FailoverPolicy.divide(alone, Site::preferredCapacity).shares(), stored);
+                FailoverPolicy.divide(alone, Site::preferredCapacity).shares(), stored, List.of());
     }
 
     @Override
@@ -58,7 +58,7 @@ final class ImportedSite implements SiteOverlay {
 
     @Override
     public Optional<SiteShare> source() {
-        return Optional.of(new SiteShare(site.site(), 0, 0, 0, false, linkOf(links, site, registryPrefix)));
+        return Optional.of(new SiteShare(site.site(), 0, 0, 0, false, false, linkOf(links, site, registryPrefix)));
     }
 
     @Override

@@ -13,12 +13,15 @@ import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.registry.SiteShare;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,7 +74,19 @@ final class SiteFailover implements SiteOverlay {
         Division division = FailoverPolicy.divide(
                 sites,
                 site -> now.containsKey(site.name()) ? now.get(site.name()).regained() : site.preferredCapacity());
-        return merge(local, sites, division).withSites(division.shares(), local);
+        return merge(local, sites, division).withSites(division.shares(), local, standbyOf(sites, division));
+    }
+
+    /** A drained site, or one whose link is broken, comes last. */
+    private static Collection<ServiceInstance> standbyOf(List<Site> sites, Division division) {
+        return IntStream.range(0, sites.size())
+                .filter(i -> division.shares().get(i).share() == 0
+                        && division.shares().get(i).available() > 0)
+                .mapToObj(sites::get)
+                .filter(site -> !site.name().equals(SiteShare.LOCAL))
+                .min(Comparator.comparing(site -> site.preferredCapacity() == 0))
+                .map(Site::instances)
+                .orElse(List.of());
     }
 
     static Site siteOf(String name, Optional<SiteLink> link, ServiceSnapshot service) {

@@ -31,7 +31,7 @@ public final class ServiceSnapshot {
     private final @Nullable Sites sites;
     private final boolean isTruncated;
 
-    private record Sites(List<SiteShare> shares, ServiceSnapshot stored) {}
+    private record Sites(List<SiteShare> shares, ServiceSnapshot stored, Collection<ServiceInstance> standby) {}
 
     /** Computed on first use. */
     private volatile @Nullable List<ServiceInstance> available;
@@ -94,9 +94,10 @@ public final class ServiceSnapshot {
      * @hidden
      */
     @Internal
-    public ServiceSnapshot withSites(List<SiteShare> shares, ServiceSnapshot stored) {
+    public ServiceSnapshot withSites(
+            List<SiteShare> shares, ServiceSnapshot stored, Collection<ServiceInstance> standby) {
         return new ServiceSnapshot(
-                revision, byId, preserved, draining, settings, new Sites(shares, stored), isTruncated);
+                revision, byId, preserved, draining, settings, new Sites(shares, stored, standby), isTruncated);
     }
 
     /**
@@ -123,6 +124,16 @@ public final class ServiceSnapshot {
      */
     public List<SiteShare> sites() {
         return sites == null ? List.of() : sites.shares();
+    }
+
+    /**
+     * Returns the instances of the other site that gets the calls next, if the present ones fail.
+     *
+     * @hidden
+     */
+    @Internal
+    public Collection<ServiceInstance> standby() {
+        return sites == null ? List.of() : sites.standby();
     }
 
     /** Returns this snapshot, or {@link #withoutFailover} if no instance that gets calls suits a caller's filter. */

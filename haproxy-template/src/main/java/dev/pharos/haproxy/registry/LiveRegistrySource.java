@@ -178,7 +178,7 @@ public final class LiveRegistrySource implements RegistrySource, AutoCloseable {
             ServiceSnapshot snapshot =
                     retention.judge(forTarget(found.getOrDefault(name, ServiceSnapshot.EMPTY)), System.nanoTime());
             if (!snapshot.isEmpty()) {
-                services.put(name, snapshot);
+                services.put(name, StandbyInstances.addTo(snapshot));
             } else if (retention.isBlank()) {
                 memories.remove(name);
             }

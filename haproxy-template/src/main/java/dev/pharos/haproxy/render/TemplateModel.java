@@ -2,6 +2,7 @@ package dev.pharos.haproxy.render;
 
 import dev.pharos.discovery.model.ServiceSnapshot;
 import dev.pharos.haproxy.registry.SettingTypes;
+import dev.pharos.haproxy.registry.StandbyInstances;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.SiteShare;
@@ -29,16 +30,19 @@ final class TemplateModel {
 
     private final String service;
     private final ServiceSnapshot snapshot;
+    private final List<ServiceInstance> instances;
     private final double scale;
     private final Map<String, Integer> numbers = new HashMap<>();
 
-    private TemplateModel(String service, ServiceSnapshot snapshot) {
+    /** Describes either the instances that get calls or those on standby. Each group has its own scale of weights. */
+    private TemplateModel(String service, ServiceSnapshot snapshot, boolean isStandby) {
         this.service = service;
         this.snapshot = snapshot;
-        int heaviest = snapshot.instances().stream()
-                .mapToInt(ServiceInstance::weight)
-                .max()
-                .orElse(0);
+        this.instances = snapshot.instances().stream()
+                .filter(one -> StandbyInstances.isStandby(one) == isStandby)
+                .toList();
+        int heaviest =
+                instances.stream().mapToInt(ServiceInstance::weight).max().orElse(0);
         int max = Math.min(MAX_WEIGHT, Integer.highestOneBit(MAX_TOTAL_WEIGHT / Math.max(1, snapshot.size())));
         this.scale = heaviest > max ? (double) max / heaviest : 1;
         Set<Integer> taken = new HashSet<>();
@@ -53,18 +57,32 @@ final class TemplateModel {
         service.put("settings", snapshot.settings().values());
         service.put(
                 "spills",
-                snapshot.instances().stream().anyMatch(one -> !one.site().equals(SiteShare.LOCAL)));
+                snapshot.instances().stream()
+                        .anyMatch(one -> !one.site().equals(SiteShare.LOCAL) && !StandbyInstances.isStandby(one)));
+        service.put(
+                "zones",
+                snapshot.available().stream()
+                        .filter(one -> !StandbyInstances.isStandby(one))
+                        .map(one -> one.attributes().zone())
+                        .distinct()
+                        .sorted()
+                        .toList());
+        service.put("failsOver", !snapshot.sites().isEmpty());
+        service.put("standby", new TemplateModel(name, snapshot, true).select(any -> true));
         service.put("instances", ofInstances(name, snapshot, any -> true));
         return service;
     }
 
     static List<Map<String, Object>> ofInstances(
             String name, ServiceSnapshot snapshot, Predicate<ServiceInstance> condition) {
-        TemplateModel model = new TemplateModel(name, snapshot);
-        return snapshot.instances().stream()
+        return new TemplateModel(name, snapshot, false).select(condition);
+    }
+
+    private List<Map<String, Object>> select(Predicate<ServiceInstance> condition) {
+        return instances.stream()
                 .filter(condition)
-                .filter(model::fits)
-                .map(model::of)
+                .filter(this::fits)
+                .map(this::of)
                 .toList();
     }
 

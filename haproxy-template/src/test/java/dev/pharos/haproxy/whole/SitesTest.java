@@ -45,7 +45,7 @@ final class SitesTest {
                             .withId(server.name())
                             .withHost("127.0.0.1")
                             .withPort("http", server.port())
-                            .withTtl(TTL));
+                            .withTtl(server.name().equals("lasting") ? Duration.ofHours(1) : TTL));
         }
     }
 
@@ -96,6 +96,18 @@ final class SitesTest {
                     JavaProcess three = startInstance(near, "three")) {
                 proxy.awaitServers(SERVICE, Set.of("three"));
                 assertThat(traffic.failures()).isEmpty();
+            }
+
+            try (JavaProcess lasting = startInstance(near, "lasting")) {
+                proxy.awaitServers(SERVICE, Set.of("lasting"));
+                Await.until(
+                        "the registry has only this instance",
+                        () -> here.service(SERVICE).sites().get(0).available() == 1);
+                lasting.kill();
+                proxy.awaitServers(SERVICE, Set.of("remote"));
+                assertThat(here.service(SERVICE).sites().get(0).share())
+                        .as("the share in the registry")
+                        .isOne();
             }
         }
     }

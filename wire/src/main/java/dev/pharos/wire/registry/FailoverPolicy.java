@@ -170,6 +170,7 @@ public record FailoverPolicy(
                     site.preferredCapacity(),
                     (int) site.available().count(),
                     site.policy().isDrained(),
+                    site.policy().isExported(),
                     site.link()));
         }
         return new Division(List.copyOf(result), isCovered);

@@ -11,21 +11,31 @@ import java.util.Optional;
  * @param share from 0 to 1
  * @param capacity the part of all calls that it could take over; 0 if it is drained or its link is broken
  * @param available how many of its registered instances take calls
+ * @param isExported whether the settings of the service in that site export it
  * @param link through which the site is known; empty for the caller's own, and if there is none
  */
 public record SiteShare(
-        String site, double share, double capacity, int available, boolean isDrained, Optional<SiteLink> link) {
+        String site,
+        double share,
+        double capacity,
+        int available,
+        boolean isDrained,
+        boolean isExported,
+        Optional<SiteLink> link) {
     /** Stands for the caller's own site. */
     public static final String LOCAL = "";
 
     /** Returns this share for a reader whose own registry has last answered so long ago. */
     public SiteShare seenAfter(Duration silence) {
-        return new SiteShare(site, share, capacity, available, isDrained, link.map(known -> known.seenAfter(silence)));
+        return new SiteShare(
+                site, share, capacity, available, isDrained, isExported, link.map(known -> known.seenAfter(silence)));
     }
 
-    /** Returns whether the link works, and yet has brought no available instance. */
+    /**
+     * Returns whether the link works, and yet has brought neither an available instance nor the setting {@code export}.
+     */
     public boolean mayLackExport() {
-        return available == 0 && link.filter(SiteLink::isUsable).isPresent();
+        return !isExported && available == 0 && link.filter(SiteLink::isUsable).isPresent();
     }
 
     /** Says where the site stands, in one line. */
