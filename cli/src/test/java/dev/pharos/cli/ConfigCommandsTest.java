@@ -137,12 +137,71 @@ final class ConfigCommandsTest {
                 .isEqualTo(2 * ConfigState.KEPT_VERSIONS);
         assertThat(cluster.run("config rollback 2 --yes").err()).contains("the history has 3 to 52");
         assertThat(cluster.succeed("config diff 3 4")).contains("-days: 3\n+days: 4");
-        cluster.succeed("config rollback --yes");
-        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 52"));
-        cluster.succeed("config rollback 5 --yes");
-        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 5"));
+        cluster.succeed("config rollback 52 --yes");
+        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 51", "config/orders/days", "by hand"));
+        cluster.succeed("config rollback --to 5 --yes");
+        assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 5", "config/orders/days", "by hand"));
         cluster.succeed("config pull --all " + folder.resolve("pulled") + " 53");
         assertThat(folder.resolve("pulled/orders/days")).hasContent("by hand");
+    }
+
+    private void assertRefused(String command, String... reasons) throws InterruptedException {
+        ProgramResult result = cluster.run(command);
+        assertThat(result.err()).contains(reasons);
+        assertThat(result.status()).isEqualTo(1);
+    }
+
+    @Test
+    void a_rollback_after_a_direct_write_needs_a_version_and_keeps_that_write() throws Exception {
+        write("orders.yml", "days: 3");
+        push("");
+        write("orders.yml", "days: 300");
+        push("");
+        client.kv().put("config/pay/limit", "5");
+
+        assertRefused("config rollback --yes", "direct write to config/pay/limit", "pharos config rollback 2");
+        assertRefused("config rollback 1 --yes", "pharos config rollback --to 1");
+        assertThat(stored()).containsEntry("config/orders.yml", "days: 300");
+        for (int run = 0; run < 2; run++) {
+            cluster.succeed("config rollback 2 --yes -m sorry");
+            assertRefused("config rollback --yes", "not a push, but version 4 (Roll back version 2: sorry)");
+            assertThat(stored()).isEqualTo(Map.of("config/orders.yml", "days: 3", "config/pay/limit", "5"));
+        }
+    }
+
+    @Test
+    void a_rollback_changes_only_the_files_of_its_version_and_its_application() throws Exception {
+        for (String value : List.of("1", "2")) {
+            for (String name : List.of("orders.yml", "orders-dev.yml", "orders2.yml", "pay.yml")) {
+                write(name, "a: " + value);
+            }
+            push("");
+        }
+        write("pay.yml", "a: 3");
+        push("");
+        client.kv().put("config/pay/limit", "5");
+
+        assertRefused("config rollback 2 --yes", "config/pay.yml changed again after version 2");
+        assertRefused("config rollback --application ordres --yes", "no push for ordres");
+        assertRefused("config rollback --to 1 --application ordres --yes", "no file of ordres");
+        cluster.succeed("config rollback --application orders --yes");
+        assertThat(stored())
+                .isEqualTo(Map.of(
+                        "config/orders.yml",
+                        "a: 1",
+                        "config/orders-dev.yml",
+                        "a: 1",
+                        "config/orders2.yml",
+                        "a: 2",
+                        "config/pay.yml",
+                        "a: 3",
+                        "config/pay/limit",
+                        "5"));
+        cluster.succeed("config rollback --to 1 --application pay --yes");
+        assertThat(stored())
+                .containsEntry("config/pay.yml", "a: 1")
+                .containsEntry("config/orders2.yml", "a: 2")
+                .containsKey("config/pay/limit");
     }
 
     @Test
@@ -282,13 +341,18 @@ final class ConfigCommandsTest {
         Await.until(() -> instances.stream().allMatch(config -> config.problem().isPresent()));
         assertThat(revision()).isEqualTo(pushed + 1);
 
-        Await.until(() -> cluster.succeed("config status orders")
+        Await.until(() -> cluster.run("config status orders")
+                        .out()
                         .lines()
                         .filter(line -> line.matches("orders .* 1 +refused +config/orders/days: days must.*"))
                         .count()
                 == 2);
+        assertRefused("config status orders", "2 of 2 instances have refused");
+        assertRefused("config status ordres --wait 1ms", "Check the name");
         root.kv().put("config/orders/days", "2");
-        Await.until(() -> cluster.succeed("config status application")
+        Await.until(() -> cluster.run("config status application").status() == 0);
+        Await.until(() -> cluster.run("config status application")
+                        .out()
                         .lines()
                         .filter(line -> line.matches("orders .* 1\\+ +current.*"))
                         .count()

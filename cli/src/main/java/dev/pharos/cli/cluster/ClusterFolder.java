@@ -1,7 +1,10 @@
 package dev.pharos.cli.cluster;
 
 import dev.pharos.cli.runtime.CommonFlags;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.NewPassword;
+import dev.pharos.cli.text.ByteText;
+import dev.pharos.cli.text.ShellWords;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.internal.tls.CertificateAuthority;
@@ -71,7 +74,7 @@ final class ClusterFolder {
     LocalMember newMember(String name, int firstPort) throws IOException {
         if (!name.matches("[A-Za-z][A-Za-z0-9._-]{0,62}")
                 || Set.of(REMOVED, "security", "flags", "token", "env", "lock").contains(name)) {
-            throw new IllegalArgumentException("'" + name + "' cannot be the name of a member");
+            throw ExitException.badArguments(ByteText.ofUnicode("'" + name + "' cannot be the name of a member"));
         }
         if (Files.exists(root.resolve(name))) {
             throw new IllegalStateException(root.resolve(name) + " is in the way of a new member; move it away");
@@ -226,12 +229,8 @@ final class ClusterFolder {
         Files.write(
                 variables(),
                 flags.entrySet().stream()
-                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "=" + quote(flag.getValue()))
+                        .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "="
+                                + ShellWords.quote(flag.getValue()))
                         .toList());
-    }
-
-    /** Quotes a word for a shell, if it needs that. */
-    static String quote(String word) {
-        return word.matches("[\\w/.,:@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -96,16 +96,24 @@ public final class ConfigCommands {
             Lists the last 50 versions, or those that changed files whose names begin with NAME
             They are kept apart from compaction.""");
 
-    private static final CommandSyntax ROLLBACK = new CommandSyntax("rollback", "[VERSION]", """
-            Publishes an earlier version again; it shows the difference, and asks
-            Without VERSION, it takes back the last change. Single keys go back, too.""", publishing());
+    private static final CommandSyntax ROLLBACK = new CommandSyntax(
+            "rollback",
+            "[VERSION]",
+            """
+            Reverts one version; it shows the difference, and asks
+            Only the files that VERSION changed get their previous content. Without VERSION, it reverts the newest
+            change, which must be a push.""",
+            publishing(
+                    Flag.string("application", "", "only change the files and keys of this application"),
+                    Flag.string("to", "", "go back to this version, and so revert all later ones")));
 
     private static final CommandSyntax STATUS = new CommandSyntax(
             "status",
             "APPLICATION",
             """
             Asks the instances which version they run, and which change they have refused and why
-            A name that several applications read, such as "application", asks all of them.""",
+            A name that several applications read, such as "application", asks all of them. The exit status is 1 if
+            an instance has refused a change or does not answer.""",
             Flag.duration("wait", "2s", "how long to wait for answers; five times as long for registered instances"));
 
     private static final int SHOWN_KEYS = 3;
@@ -181,7 +189,7 @@ public final class ConfigCommands {
             }
         }
         ConfigState state = store.read();
-        publish(state, afterPush(state, directory, local), "", isCheck);
+        publish(state, afterPush(state, directory, local), message().orElse(""), isCheck);
     }
 
     private void check(Map<String, Bytes> files) {
@@ -218,24 +226,51 @@ public final class ConfigCommands {
     }
 
     private void rollback(List<String> arguments) throws InterruptedException {
-        ConfigState state = store.read();
-        long newest = state.versions().isEmpty() ? 0 : state.versions().lastKey();
-        long version = arguments.isEmpty() ? newest - (state.unrecorded().isEmpty() ? 1 : 0) : number(arguments.get(0));
-        if (arguments.isEmpty() && !state.versions().containsKey(version)) {
-            throw new IllegalStateException(
-                    "there is no earlier version; for keys that were written directly, see pharos undo");
+        if (command.arguments().isSet("to") && !arguments.isEmpty()) {
+            throw ExitException.badArguments("give either the version to revert, or --to");
         }
-        publish(state, store.filesOf(state, version), "Roll back to version " + version, false);
+        ConfigState state = store.read();
+        Rollback rollback = new Rollback(
+                store,
+                state,
+                Optional.of(ByteText.toUnicode(command.arguments().string("application")))
+                        .filter(name -> command.arguments().isSet("application")));
+        SortedMap<String, Bytes> target;
+        String subject;
+        if (command.arguments().isSet("to")) {
+            long version = number(command.arguments().string("to"));
+            target = rollback.to(version);
+            subject = " to version " + version;
+        } else {
+            long version = arguments.isEmpty() ? rollback.newestPush() : number(arguments.get(0));
+            target = rollback.without(version);
+            subject = " version " + version;
+        }
+        if (target.equals(state.files())) {
+            cluster.print(() -> "The files already have that content. Nothing was published.\n", JsonObject::new);
+            return;
+        }
+        publish(
+                state,
+                target,
+                ConfigVersion.Origin.ROLLBACK
+                        + subject
+                        + message().map(text -> ": " + text).orElse(""),
+                false);
+    }
+
+    private Optional<String> message() {
+        return ServicesContext.optionalString(command, "message");
     }
 
     private static long number(String text) {
         if (!text.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException("a version is a number from pharos config history, not " + text);
+            throw ExitException.badArguments("a version is a number from pharos config history, not " + text);
         }
         return Long.parseLong(text);
     }
 
-    private void publish(ConfigState state, SortedMap<String, Bytes> target, String defaultMessage, boolean isCheck)
+    private void publish(ConfigState state, SortedMap<String, Bytes> target, String message, boolean isCheck)
             throws InterruptedException {
         long canaries = command.arguments().integer("canary");
         if (canaries < (command.arguments().isSet("canary") ? 1 : 0) || canaries > 1000) {
@@ -256,7 +291,7 @@ public final class ConfigCommands {
             return;
         }
         Confirmation.require(command, diff.keys().isEmpty() ? "Keep the present files as a version?" : "Publish this?");
-        String message = ServicesContext.optionalString(command, "message").orElse(defaultMessage);
+
         long version = canaries == 0 || diff.keys().isEmpty()
                 ? store.publish(state.files(), target, origin(message))
                 : publishInSteps(diff, target, (int) canaries, message);

@@ -9,6 +9,7 @@ import dev.pharos.client.kv.Kv;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.config.ConfigEntry;
 import dev.pharos.wire.internal.config.ConfigFolder;
 import dev.pharos.wire.internal.config.ConfigMarker;
@@ -89,8 +90,13 @@ final class ConfigStore {
                     .stream()
                     .filter(pair -> cluster.keys().parse(pair.key()).isPresent())
                     .count();
-        } catch (IllegalArgumentException | CallFailedException unknown) {
+        } catch (IllegalArgumentException noService) {
             return 0;
+        } catch (CallFailedException failure) {
+            if (failure.is(EtcdError.PERMISSION_DENIED)) {
+                return 0;
+            }
+            throw failure;
         }
     }
 
@@ -112,8 +118,23 @@ final class ConfigStore {
      */
     long publish(Map<String, Bytes> shown, SortedMap<String, Bytes> target, ConfigVersion.Origin origin)
             throws InterruptedException {
+        try {
+            return tryToPublish(shown, target, origin);
+        } catch (CallFailedException failure) {
+            throw failure.isTransient()
+                    ? new IllegalStateException(
+                            failure.getMessage()
+                                    + ". To see whether the version was published, run: pharos config history",
+                            failure)
+                    : failure;
+        }
+    }
+
+    private long tryToPublish(Map<String, Bytes> shown, SortedMap<String, Bytes> target, ConfigVersion.Origin origin)
+            throws InterruptedException {
         boolean isUnsure = false;
-        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+        // The last round only looks for the result of the one before it.
+        for (int attempt = 0; attempt <= MAX_ATTEMPTS; attempt++) {
             ConfigState state = read();
             run(state.completion());
             Optional<ConfigVersion> own = state.versions().values().stream()
@@ -127,7 +148,7 @@ final class ConfigStore {
                         + String.join(", ", ConfigVersion.differences(shown, state.files()))
                         + " meanwhile, so nothing was published; run the command again to see the new difference"));
             }
-            if (state.completion().isEmpty()) {
+            if (attempt < MAX_ATTEMPTS && state.completion().isEmpty()) {
                 isUnsure |= !advance(state.plan(target, origin));
             }
         }

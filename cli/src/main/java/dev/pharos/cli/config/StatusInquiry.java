@@ -3,7 +3,9 @@ package dev.pharos.cli.config;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.output.AlignedColumns;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.wire.internal.config.ConfigMarker;
 import dev.pharos.wire.internal.config.ConfigQuestion;
@@ -22,6 +24,9 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
     private static final int MAX_ROUNDS = 5;
 
     void run(String name) throws InterruptedException {
+        if (command.arguments().duration("wait").isNegative()) {
+            throw ExitException.badArguments("--wait must not be negative");
+        }
         ConfigMarker question = store.folder.question(name, ConfigMarker.newToken());
         long registered = store.registered(name);
         SortedMap<String, ConfigReport> reports;
@@ -40,10 +45,25 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                 reports.values().removeIf(report -> !report.answers(question));
             } while (reports.size() < registered && ++round < MAX_ROUNDS);
         }
-        print(name, reports, registered, store.read());
+        print(reports, registered, store.read());
+        long refusals = reports.values().stream()
+                .filter(report -> !report.state().refusal().isEmpty())
+                .count();
+        if (refusals > 0) {
+            throw ExitException.error(
+                    refusals + " of " + reports.size() + " instances have refused the newest configuration;"
+                            + " correct it, or revert it with pharos config rollback");
+        }
+        if (reports.isEmpty() || reports.size() < registered) {
+            throw ExitException.error(ByteText.ofUnicode(
+                    reports.size() + " instances that read " + name + " have answered, and " + registered
+                            + " are registered. Check the name."
+                            + " If the cluster has users, check that the instances may write "
+                            + store.folder.reports(name)));
+        }
     }
 
-    private void print(String name, Map<String, ConfigReport> reports, long registered, ConfigState state) {
+    private void print(Map<String, ConfigReport> reports, long registered, ConfigState state) {
         AlignedColumns table = AlignedColumns.withHead("APPLICATION", "INSTANCE", "VERSION", "STATE", "DETAILS");
         JsonArray rows = new JsonArray();
         reports.entrySet().stream()
@@ -73,18 +93,13 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
         json.addProperty("newestVersion", newest);
         json.addProperty("registered", registered);
         json.add("instances", rows);
-        String silence = reports.isEmpty() || reports.size() < registered
-                ? reports.size() + " instances that read " + name + " have answered, and " + registered
-                        + " are registered. Check" + " the name, and with users, that they may write "
-                        + store.folder.reports(name) + ".\n"
-                : "";
+
         store.cluster.print(
                 () -> (reports.isEmpty() ? "" : table.toString())
                         + (newest == 0 ? "Nothing was pushed yet." : "The newest version is " + newest + ".")
                         + (state.unrecorded().isEmpty() || newest == 0
                                 ? "\n"
-                                : " Keys were written directly after it, which + marks.\n")
-                        + silence,
+                                : " Keys were written directly after it, which + marks.\n"),
                 () -> json);
     }
 

@@ -1,7 +1,10 @@
 package dev.pharos.cli.runtime;
 
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.internal.text.TerminalText;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Ends the program with an exit code, and with a line on standard error unless the text is empty. */
@@ -46,6 +49,17 @@ public final class ExitException extends RuntimeException {
 
     public static ExitException badArguments(String text) {
         return new ExitException(ExitCode.BAD_ARGUMENTS, text);
+    }
+
+    /**
+     * Builds a value from the user's arguments. Only here is an {@link IllegalArgumentException} the user's mistake.
+     */
+    public static <T> T checkingArguments(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException invalid) {
+            throw badArguments(ByteText.ofUnicode(TerminalText.lines(String.valueOf(invalid.getMessage()))));
+        }
     }
 
     /** The failed call, if that is the reason. */

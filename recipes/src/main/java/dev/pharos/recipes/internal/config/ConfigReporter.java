@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * hangs doesn't keep a change from being taken back.
  */
 final class ConfigReporter implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ConfigReporter.class.getName());
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final long HEALTH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -77,12 +78,16 @@ final class ConfigReporter implements AutoCloseable {
                 dueNanos.put(question, nanos);
             }
         });
-        answer(
-                now,
-                dueNanos.keySet().stream()
-                        .filter(question -> dueNanos.getOrDefault(question, nanos) - nanos <= 0)
-                        .sorted()
-                        .toList());
+        List<String> dueQuestions = dueNanos.keySet().stream()
+                .filter(question -> dueNanos.getOrDefault(question, nanos) - nanos <= 0)
+                .sorted()
+                .toList();
+        try {
+            answer(now, dueQuestions);
+        } catch (RuntimeException failure) {
+            // The executor would hide the exception, and no further attempt would be scheduled.
+            LOG.log(System.Logger.Level.WARNING, "cannot write the configuration status to " + key.toUtf8(), failure);
+        }
         if (!dueNanos.isEmpty()) {
             long delay = dueNanos.values().stream()
                     .map(due -> due - nanos)
@@ -111,7 +116,7 @@ final class ConfigReporter implements AutoCloseable {
                 .encode();
         synchronized (this) {
             if (report == null && !thread.isShutdown()) {
-                session = Session.openRecovering(client, TTL);
+                session = session == null ? Session.openRecovering(client, TTL) : session;
                 report = PersistentKey.start(session, key, value);
             } else if (report != null && !value.equals(written)) {
                 report.update(value);
@@ -129,8 +134,10 @@ final class ConfigReporter implements AutoCloseable {
     }
 
     private synchronized void withdraw() {
-        if (session != null && report != null) {
+        if (session != null) {
             session.close();
+        }
+        if (report != null) {
             report.close();
         }
         session = null;

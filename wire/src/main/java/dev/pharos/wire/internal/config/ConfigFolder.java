@@ -45,6 +45,12 @@ public record ConfigFolder(String prefix) {
         return reports() + application + "/";
     }
 
+    /** Returns whether a key is a file or a single key of an application, or of one of its profiles. */
+    public boolean belongsTo(String key, String application) {
+        return key.startsWith(prefix + application)
+                && key.substring((prefix + application).length()).matches("([.]|-[^/]*[.])[a-z]+|(,[^/]*)?/.*");
+    }
+
     /** Returns the question that reaches all who read the configuration of a name. */
     public ConfigMarker question(String name, String token) {
         return new ConfigMarker(prefix + name + "/", ConfigMarker.Kind.ASK, token);

@@ -130,6 +130,24 @@ public final class ConfigState {
         return contents;
     }
 
+    /**
+     * Returns the files after a rollback to a version. Keys that it lacks stay if they were last written directly,
+     * because they usually belong to somebody else.
+     *
+     * @param contents the result of {@link #filesOf} for that version
+     */
+    public SortedMap<String, Bytes> rolledBackTo(long number, Map<String, Bytes> contents) {
+        Set<String> published = new HashSet<>();
+        for (ConfigVersion later : versions.tailMap(number, false).values()) {
+            changesOf(later).forEach(later.origin().isPublication() ? published::add : published::remove);
+        }
+        unrecorded().forEach(published::remove);
+        SortedMap<String, Bytes> target = new TreeMap<>(files);
+        target.keySet().removeAll(published);
+        target.putAll(contents);
+        return target;
+    }
+
     /** Returns the version that an instance runs, with a plus sign if it also has a key that was written directly. */
     public String versionOf(ConfigReport.State instance) {
         return versions.descendingMap().values().stream()

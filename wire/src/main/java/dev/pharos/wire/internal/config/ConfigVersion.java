@@ -25,7 +25,19 @@ public record ConfigVersion(long number, long revision, Origin origin, SortedMap
      *
      * @param token by which that command recognizes its version
      */
-    public record Origin(String author, String message, Instant time, String token) {}
+    public record Origin(String author, String message, Instant time, String token) {
+        /** Begins the message of every rollback. */
+        public static final String ROLLBACK = "Roll back";
+
+        /** Returns false for the version that records keys which were written directly. */
+        public boolean isPublication() {
+            return !token.isEmpty();
+        }
+
+        public boolean isPush() {
+            return isPublication() && !message.matches("(?s)" + ROLLBACK + " (to )?version \\d+\\b.*");
+        }
+    }
 
     /** Returns the keys whose values differ, or which only one of the maps has. */
     public static List<String> differences(Map<String, ?> before, Map<String, ?> after) {

@@ -242,7 +242,7 @@ final class ConfigPage {
         ConfigState state = read();
         SortedMap<String, Bytes> target = text(body, "version")
                 .map(Long::valueOf)
-                .map(version -> filesOf(state, version))
+                .map(version -> state.rolledBackTo(version, filesOf(state, version)))
                 .orElseGet(() -> {
                     String key = text(body, "key")
                             .filter(name -> name.startsWith(folder.prefix()))
