@@ -54,7 +54,7 @@ record CommandGroup(String name, String summary, List<Flag> flags, List<Command>
             case "backup" ->
                 Optional.of(new CommandGroup(name, "", ServicesContext.CONNECTION_FLAGS, BackupCommands.all()));
             case "restore" -> Optional.of(single(name, List.of(CommonFlags.OUTPUT), new RestoreCommand()));
-            case "undo" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, new UndoCommand()));
+            case "undo" -> Optional.of(single(name, ServicesContext.CONNECTION_FLAGS, UndoCommand.create()));
             default -> Optional.empty();
         };
     }

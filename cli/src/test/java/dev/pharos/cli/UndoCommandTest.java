@@ -1,9 +1,12 @@
 package dev.pharos.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.cli.backup.Moment;
+import dev.pharos.cli.golden.ProgramResult;
+import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
@@ -11,21 +14,33 @@ import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.etcd.EtcdProcess;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class UndoCommandTest {
@@ -62,90 +77,265 @@ final class UndoCommandTest {
                 .collect(Collectors.joining(" "));
     }
 
+    /** Runs the command that a message advises. */
+    private static ProgramResult follow(String message) throws InterruptedException {
+        Matcher advice =
+                Pattern.compile("run: pharos (undo --prefix \\S+ --\\w+ \\S+)").matcher(message);
+        assertThat(advice.find()).as(message).isTrue();
+        return cluster.run(advice.group(1) + " --yes");
+    }
+
+    /** Returns a time after all changes of a prefix so far, and before all later ones. */
+    private static String moment(String prefix) throws InterruptedException {
+        Await.until(() -> cluster.run("undo --to 1ms --prefix " + prefix).out().contains("already have"));
+        return Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+    }
+
     @Test
-    void a_deletion_is_undone_without_later_writes_and_leases() throws Exception {
+    void a_generous_moment_is_refused_and_the_advice_reverts_only_the_mistake() throws Exception {
+        long start = put("cfg/", "db=old retired=x keep=1");
+        String moment = moment("cfg/");
+        put("cfg/", "db=new");
+        kv.delete("cfg/retired");
+        put("cfg/", "added=1");
+        long mistake = kv.delete(Delete.prefix("cfg/")).revision();
+
+        ProgramResult refusal = cluster.run("undo --prefix cfg/ --yes --to " + moment);
+
+        assertThat(refusal.status()).isEqualTo(1);
+        assertThat(refusal.out()).containsPattern("stays deleted: created later +cfg/added");
+        assertThat(cluster.run("undo --prefix cfg/ --yes").status()).isEqualTo(1);
+        assertThat(cluster.succeed("undo --prefix cfg/")
+                        .lines()
+                        .skip(1)
+                        .findFirst()
+                        .orElseThrow())
+                .matches(mistake + " +[-0-9]+ [:0-9]+ +3 +0 +0 +cfg/added and 2 more");
+        assertThat(content("cfg/")).isEmpty();
+        ProgramResult undo = follow(refusal.err());
+        assertThat(undo.status()).isZero();
+        assertThat(content("cfg/")).isEqualTo("added=1 db=new keep=1");
+
+        ProgramResult reset = cluster.run("undo --prefix cfg/ --yes --to " + start);
+        assertThat(content("cfg/")).isEqualTo("db=old keep=1 retired=x");
+        assertThat(follow(reset.out()).status()).isZero();
+        assertThat(content("cfg/")).isEqualTo("added=1 db=new keep=1");
+        cluster.succeed("undo --prefix cfg/ --yes --overwrite --to " + moment);
+        assertThat(content("cfg/")).isEqualTo("db=old keep=1 retired=x");
+    }
+
+    @Test
+    void keys_that_cannot_be_restored_are_named_and_fail_the_command() throws Exception {
         cluster.addUser("owner", "del/");
-        kv.put(Put.of("del/sub/leased", "1")
+        kv.put(Put.of("del/leased", "1")
                 .withLease(cluster.connect("root", 1).leases().grant(Duration.ofHours(1))));
-        String undo = "undo --prefix del/ --to " + put("del/", "other=1 sub/a=1 sub/b=1");
-        kv.delete(Delete.prefix("del/sub/"));
-        put("del/", "sub/b=2 new=2 other=2");
+        put("del/", "a=1 b=1 c=1");
+        String undo = "undo --prefix del/ --revision "
+                + kv.delete(Delete.prefix("del/")).revision();
+        put("del/", "b=2 c=2 new=2");
+        kv.delete("del/c");
 
-        assertThat(cluster.succeed(undo + " --dry-run")).contains("restore", "del/sub/a", "leave: has a lease");
-        assertThat(cluster.run(undo).err()).contains("Write these 1 keys?", "nothing was changed");
-        assertThat(content("del/")).isEqualTo("new=2 other=2 sub/b=2");
+        assertThat(cluster.run(undo + " --dry-run").status()).isEqualTo(1);
+        assertThat(cluster.run(undo).err()).contains("Change 1 key?", "nothing was changed");
+        assertThat(content("del/")).isEqualTo("b=2 new=2");
         for (int run = 0; run < 2; run++) {
-            assertThat(cluster.runAs("owner", undo + " --yes").status()).isZero();
-            assertThat(content("del/")).isEqualTo("new=2 other=2 sub/a=1 sub/b=2");
+            ProgramResult result = cluster.runAs("owner", undo + " --yes");
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.out())
+                    .containsPattern("changed again +del/b")
+                    .containsPattern("changed again +del/c")
+                    .containsPattern("has a lease +del/leased");
+            assertThat(result.err()).contains("not all keys were restored");
+            assertThat(content("del/")).isEqualTo("a=1 b=2 new=2");
         }
-        cluster.succeed(undo + " --yes --overwrite");
-        assertThat(content("del/")).isEqualTo("other=1 sub/a=1 sub/b=1");
-        assertThat(cluster.runAs("owner", "undo --prefix other/ --to 1").err()).contains("permission denied");
+        cluster.run(undo + " --yes --overwrite");
+        assertThat(content("del/")).isEqualTo("a=1 b=1 c=1 new=2");
+        assertThat(cluster.runAs("owner", "undo --prefix other/").err()).contains("permission denied");
     }
 
     @Test
-    void the_mistake_ends_with_the_earliest_deletion_and_a_wrong_prefix_is_an_error() throws Exception {
-        long before = put("two/", "a=1 color=1 z=1");
-        kv.delete("two/z");
-        put("two/", "color=2");
-        kv.delete("two/a");
-        assertThat(cluster.succeed("undo --yes --prefix two/ --to " + before))
-                .contains("ends with revision " + (before + 1));
-        assertThat(content("two/")).isEqualTo("a=1 color=2 z=1");
-        assertThat(cluster.run("undo --prefix /two/ --to " + before).err()).contains("no key has this prefix");
+    void approximate_arguments_are_errors() throws Exception {
+        long revision = put("typo/", "a=1");
+        Map.of(
+                        "/typo/",
+                        "no change of this prefix",
+                        "/typo/ --to " + revision,
+                        "no key has this prefix",
+                        "typo/ --revision " + (revision - 1),
+                        "changed no key with this prefix",
+                        "typo/ --revision " + (revision + 1000),
+                        "is in the future",
+                        "typo/ --revision 9..7",
+                        "takes a revision",
+                        "typo/ --revision 10m",
+                        "takes a revision",
+                        "typo/ --revision 7 --to 6",
+                        "only one of")
+                .forEach((arguments, reason) -> assertThatCode(() -> {
+                            ProgramResult result = cluster.run("undo --yes --prefix " + arguments);
+                            assertThat(result.err()).contains(reason);
+                            assertThat(result.status()).isNotZero();
+                        })
+                        .as(arguments)
+                        .doesNotThrowAnyException());
     }
 
     @Test
-    void without_a_deletion_the_first_change_of_each_key_is_the_mistake() throws Exception {
-        long before = put("put/", "a=1 b=1");
-        put("put/", "a=bad b=bad b=mended c=new");
-        assertThat(cluster.json("undo --yes --prefix put/ --to " + before)
-                        .get("written")
-                        .getAsInt())
-                .isEqualTo(1);
-        assertThat(content("put/")).isEqualTo("a=1 b=mended c=new");
+    void the_writes_of_a_loop_are_one_change() throws Exception {
+        put("loop/", "a=1 b=1 c=1 d=1 e=1 f=1 g=1");
+        long first = kv.delete("loop/a").revision();
+        Stream.of("b", "c").forEach(key -> kv.delete("loop/" + key));
+        put("loop/", "other=1");
+        Stream.of("d", "e", "f").forEach(key -> kv.delete("loop/" + key));
+        put("loop/", "g=2");
+
+        String list = cluster.succeed("undo --prefix loop/");
+
+        assertThat(list).contains("--revision " + first + ".." + (first + 2) + "," + (first + 4) + ".." + (first + 6));
+        assertThat(follow(list).status()).isZero();
+        assertThat(content("loop/")).isEqualTo("a=1 b=1 c=1 d=1 e=1 f=1 g=2 other=1");
+        assertThat(cluster.succeed("undo --prefix loop/")
+                        .lines()
+                        .skip(1)
+                        .findFirst()
+                        .orElseThrow())
+                .doesNotContain("seems");
+        assertThat(cluster.succeed("undo --prefix loop/")).contains("(seems undone)", "(seems to be an undo)");
     }
 
     @Test
-    void a_named_end_deletes_what_the_mistake_created_and_keeps_later_deletions() throws Exception {
-        long before = put("end/", "a=1 b=1 c=1");
-        long end = put("end/", "a=bad a=worse junk=bad");
-        put("end/", "b=2");
-        kv.delete("end/c");
-        cluster.succeed("undo --yes --prefix end/ --to " + before + " --until " + end);
-        assertThat(content("end/")).isEqualTo("a=1 b=2");
+    void a_list_of_revisions_must_not_leave_out_a_write_that_a_listed_one_replaced() throws Exception {
+        long first = put("gap/", "a=1");
+        put("gap/", "k=1");
+        kv.delete("gap/k");
+
+        ProgramResult result = cluster.run("undo --yes --prefix gap/ --revision " + first + "," + (first + 2));
+
+        assertThat(result.err()).contains("gap/k", "one range at a time");
+        assertThat(content("gap/")).isEqualTo("a=1");
+    }
+
+    /** Applies random writes to a prefix of the cluster and to models of it. */
+    private record Workload(String prefix, Random random) {
+        /** Commits one transaction, and returns the keys whose state it changed in the cluster. */
+        Set<String> step(int maxKeys, Map<String, String> actual, List<Map<String, String>> others) {
+            Map<String, Optional<String>> writes = new HashMap<>();
+            random.ints(1 + random.nextInt(maxKeys), 0, 12)
+                    .mapToObj(number -> prefix + number)
+                    .forEach(key ->
+                            // Deleting a missing key leaves no trace in any history.
+                            writes.put(
+                                    key,
+                                    Optional.of("v" + random.nextInt(4))
+                                            .filter(value -> !actual.containsKey(key) || random.nextBoolean())));
+            kv.commit(Txn.of(writes.entrySet().stream()
+                    .map(write -> write.getValue()
+                            .<Operation>map(value -> Put.of(write.getKey(), value))
+                            .orElse(Delete.key(write.getKey())))
+                    .toArray(Operation[]::new)));
+            Stream.concat(Stream.of(actual), others.stream())
+                    .forEach(model ->
+                            writes.forEach((key, value) -> model.compute(key, (same, old) -> value.orElse(null))));
+            return writes.keySet();
+        }
+
+        Map<String, String> stored() {
+            return kv.scan(Get.prefix(prefix))
+                    .collect(Collectors.toMap(
+                            pair -> pair.key().toUtf8(), pair -> pair.value().toUtf8()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void the_result_equals_the_history_without_the_mistake(int seed) throws Exception {
+        Workload work = new Workload("model" + seed + "/", new Random(seed));
+        Map<String, String> actual = new HashMap<>();
+        Map<String, String> withoutMistake = new HashMap<>();
+        IntStream.range(0, 15).forEach(step -> work.step(2, actual, List.of(withoutMistake)));
+        long first = kv.get(Get.key("any")).revision() + 1;
+        IntStream.rangeClosed(0, seed % 3).forEach(step -> work.step(12, actual, List.of()));
+        String mistake = first + ".." + (first + seed % 3);
+        Set<String> writtenLater = new HashSet<>();
+        IntStream.range(0, seed / 2)
+                .forEach(step -> writtenLater.addAll(work.step(2, actual, List.of(withoutMistake))));
+
+        ProgramResult undo = cluster.run("undo --yes --prefix " + work.prefix() + " --revision " + mistake);
+
+        List<String> conflicts = Pattern.compile("changed again +(\\S+)")
+                .matcher(undo.out())
+                .results()
+                .map(row -> row.group(1))
+                .toList();
+        assertThat(work.stored()).as(undo.out() + undo.err()).isEqualTo(withoutMistake);
+        assertThat(writtenLater).containsAll(conflicts);
+        assertThat(undo.status()).as(undo.err()).isEqualTo(conflicts.isEmpty() ? 0 : 1);
+        if (!actual.equals(withoutMistake)) {
+            assertThat(follow(undo.out()).status()).isZero();
+            assertThat(work.stored()).isEqualTo(actual);
+        }
     }
 
     @Test
-    void an_interrupted_undo_goes_on_with_the_same_revision() throws Exception {
+    void an_interrupted_undo_names_the_command_that_continues_it() throws Exception {
         IntStream.range(0, 7)
                 .forEach(batch -> kv.commit(Txn.of(IntStream.range(0, 100)
                         .mapToObj(number -> Put.of("many/" + batch + number, "v"))
                         .toArray(Operation[]::new))));
         String all = content("many/");
-        Await.until(() -> cluster.run("undo --prefix many/ --to 1ms").out().contains("are as they were"));
-        String undo = "undo --yes --prefix many/ --to " + Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        String undo = "undo --yes --prefix many/ --to " + moment("many/");
         cluster.succeed("quota set prefix many/ --keys 300");
         kv.delete(Delete.prefix("many/"));
-        assertThat(cluster.run(undo).err()).contains("stopped after 256 of 700 keys", "run the command again");
+
+        ProgramResult interrupted = cluster.run(undo);
+
+        assertThat(interrupted.status()).isEqualTo(1);
+        assertThat(interrupted.out()).contains("many/699", "Changed at least 256 of 700 keys");
         cluster.succeed("quota remove prefix many/");
-        assertThat(cluster.run(undo).err()).contains("continuing an interrupted undo to revision");
+        assertThat(follow(interrupted.err()).status()).isZero();
         assertThat(content("many/")).isEqualTo(all);
-        assertThat(cluster.run(undo).err()).isEmpty();
     }
 
     @Test
     void a_backup_has_the_values_when_the_history_is_compacted() throws Exception {
         String from = " --from " + folder.resolve("backup");
         cluster.succeed("backup --once --to " + folder.resolve("backup"));
-        String undo = "undo --yes --prefix old/ --to " + put("old/", "a=1 b=1 sub/c=1");
-        kv.delete(Delete.prefix("old/sub/"));
+        long before = put("old/", "a=1 b=1 sub/c=1");
+        String undo = "undo --yes --prefix old/ --revision "
+                + kv.delete(Delete.prefix("old/sub/")).revision();
         put("old/", "b=2");
         cluster.succeed("backup --once --to " + folder.resolve("backup"));
         kv.compact(put("other/", "x=1 x=2"));
-        assertThat(cluster.run(undo).err()).contains("is compacted", "--from");
+
+        assertThat(cluster.run(undo).err()).contains("has compacted", "--from");
         cluster.succeed(undo + from);
         assertThat(content("old/")).isEqualTo("a=1 b=2 sub/c=1");
+        assertThat(cluster.succeed("undo --prefix old/")).contains("old/sub/c");
+        cluster.succeed("undo --yes --prefix old/ --to " + before + from);
+        assertThat(content("old/")).isEqualTo("a=1 b=1 sub/c=1");
+    }
+
+    @Test
+    @Tag("etcd")
+    void a_revision_of_etcd_is_found_and_reverted(@TempDir Path data) throws Exception {
+        EtcdProcess.requireInstalled();
+        try (EtcdProcess etcd = EtcdProcess.start(data);
+                Client client = Client.connect(etcd.endpoint())) {
+            Stream.of("app/a", "app/b").forEach(key -> client.kv().put(key, "1"));
+            client.kv().delete(Delete.prefix("app/"));
+            client.kv().put("app/b", "2");
+            client.kv().delete("app/b");
+            String undo = "undo --prefix app/ --endpoints " + etcd.endpoint();
+
+            assertThat(ServicesCommandsTest.pharos(Map.of(), undo.split(" ")).out())
+                    .contains("--revision 4 --endpoints=" + etcd.endpoint());
+            assertThat(ServicesCommandsTest.pharos(Map.of(), (undo + " --revision 4 --yes").split(" "))
+                            .out())
+                    .containsPattern("changed again +app/b");
+            assertThat(client.kv().get(Get.prefix("app/")).keyValues())
+                    .extracting(pair -> pair.key().toUtf8())
+                    .containsExactly("app/a");
+        }
     }
 
     @Test

@@ -5,8 +5,10 @@ import dev.pharos.cli.backup.archive.DamagedPieceException;
 import dev.pharos.cli.backup.archive.Piece;
 import dev.pharos.cli.backup.archive.WorkFolder;
 import dev.pharos.cli.output.ProgressLine;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.runtime.RunningCommand;
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.cli.text.EtcdNumberFormat;
 import dev.pharos.kvstore.bbolt.SnapshotFileDigest;
 import dev.pharos.wire.proto.pharospb.Changes;
@@ -65,7 +67,7 @@ public final class BackupReader {
             throws IOException, InterruptedException {
         ProgressLine progress = command.progress();
         try {
-            if (!place.contains("://") && Files.isRegularFile(RawProcessArguments.path(place))) {
+            if (isFile(place)) {
                 return readFile(RawProcessArguments.path(place), moment, work, progress);
             }
             try (BackupArchive archive = BackupCommands.openArchive(command, place, work)) {
@@ -80,11 +82,27 @@ public final class BackupReader {
         }
     }
 
+    /** Returns the ID of the cluster that a backup was last written from; empty for a snapshot file, which has none. */
+    public static Optional<Long> clusterOf(RunningCommand command, String place, WorkFolder work) throws IOException {
+        if (isFile(place)) {
+            return Optional.empty();
+        }
+        try (BackupArchive archive = BackupCommands.openArchive(command, place, work)) {
+            return archive.snapshots().stream()
+                    .reduce((earlier, later) -> later)
+                    .map(Piece::clusterId);
+        }
+    }
+
+    private static boolean isFile(String place) {
+        return !place.contains("://") && Files.isRegularFile(RawProcessArguments.path(place));
+    }
+
     private static StoreImage readFile(Path file, Moment moment, WorkFolder work, ProgressLine progress)
             throws IOException {
         if (moment instanceof Moment.Time) {
-            throw new IllegalArgumentException(
-                    file + " is a snapshot, which has no times; give a revision, or the" + " folder of pharos backup");
+            throw ExitException.badArguments(ByteText.ofUnicode(
+                    file + " is a snapshot, which has no times; give a revision, or the" + " folder of pharos backup"));
         }
         long bytes = Files.size(file);
         if (!SnapshotFileDigest.hasDigest(file)
@@ -119,6 +137,7 @@ public final class BackupReader {
                         || !isEnough(reach, moment, latest)) {
                     throw failure(
                             moment,
+                            candidates.size() < snapshots.size(),
                             "The latest moment before it that can be restored is revision "
                                     + reach.image().revision() + ", at " + reach.time() + ": use --to "
                                     + reach.image().revision());
@@ -128,7 +147,7 @@ public final class BackupReader {
                 return reach.image();
             }
         }
-        throw failure(moment, "No snapshot before it can be read");
+        throw failure(moment, false, "No snapshot before it can be read");
     }
 
     private Optional<Piece> findLatest() throws IOException {
@@ -180,10 +199,10 @@ public final class BackupReader {
                 + oldest.time());
     }
 
-    private IllegalStateException failure(Moment moment, String advice) {
+    private IllegalStateException failure(Moment moment, boolean hasLaterSnapshot, String advice) {
         // One cause, such as a wrong key, may concern every file.
         List<String> causes = problems.isEmpty()
-                ? List.of("the backup doesn't go that far")
+                ? List.of(hasLaterSnapshot ? "the backup has a gap at that moment" : "the backup doesn't go that far")
                 : problems.subList(0, Math.min(2, problems.size()));
         return new IllegalStateException(
                 "cannot get " + moment + " from " + archive + ": " + String.join("; ", causes) + ". " + advice);

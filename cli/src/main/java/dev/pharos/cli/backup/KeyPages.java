@@ -12,7 +12,6 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 
 /**
  * The pairs of a range at one revision of a cluster, in order. Each iteration reads them anew, in pages, and blocks.
@@ -20,18 +19,24 @@ import java.util.Optional;
 record KeyPages(ServicesContext cluster, KeyRange range, long revision) implements Iterable<KeyValue> {
     private static final int PAGE_KEYS = 500;
 
-    /** Returns the cluster's present revision, and its ID. The user must be allowed to read the range. */
-    static ResponseHeader present(ServicesContext cluster, KeyRange range) {
-        return new KeyPages(cluster, range, 0).read(range.key(), 1).getHeader();
+    /** Returns the pairs at the cluster's present revision. The user must be allowed to read the range. */
+    static KeyPages present(ServicesContext cluster, KeyRange range) {
+        return new KeyPages(
+                cluster, range, new KeyPages(cluster, range, 0).header().getRevision());
     }
 
-    Optional<Iterable<KeyValue>> unlessCompacted() {
+    ResponseHeader header() {
+        return read(range.key(), 1).getHeader();
+    }
+
+    /** Returns false if the revision is compacted. */
+    boolean isAvailable() {
         try {
             RangeResponse unused = read(range.key(), 1);
-            return Optional.of(this);
+            return true;
         } catch (CallFailedException failure) {
             if (failure.is(EtcdError.COMPACTED)) {
-                return Optional.empty();
+                return false;
             }
             throw failure;
         }

@@ -1,344 +1,449 @@
 package dev.pharos.cli.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.arguments.Flag;
 import dev.pharos.cli.backup.archive.WorkFolder;
 import dev.pharos.cli.etcdutl.console.FileErrorText;
-import dev.pharos.cli.operate.ConsolePages;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.runtime.Confirmation;
 import dev.pharos.cli.runtime.ExitException;
-import dev.pharos.cli.runtime.RawProcessArguments;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.ServicesContext;
+import dev.pharos.cli.text.ByteText;
+import dev.pharos.cli.text.ShellWords;
+import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.model.EncodedKeyValue;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.DurableFiles;
 import dev.pharos.wire.internal.UndoPlan;
-import dev.pharos.wire.internal.UndoPlan.Scope;
-import dev.pharos.wire.internal.UndoPlan.State;
+import dev.pharos.wire.internal.UndoPlan.Action;
 import dev.pharos.wire.internal.UndoPlan.Step;
 import dev.pharos.wire.internal.text.TerminalText;
-import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.UUID;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/** {@code pharos undo}: writes back the values that a prefix had at a moment. {@link UndoPlan} has the rules. */
-public final class UndoCommand implements Command {
-    private static final int SHOWN_KEYS = 40;
+/**
+ * {@code pharos undo}: lists the recent changes of a prefix, reverts one of them, or resets the prefix to a moment.
+ * {@link UndoPlan} has the rules.
+ */
+public final class UndoCommand {
     private static final int SHOWN_CHARS = 30;
-    private static final String UNTIL = " --until ";
+    private static final Set<String> SECRET_FLAGS = Set.of("password", "auth-jwt-token");
 
-    /** For how long an age such as 10m means the same revision as in an interrupted run. */
-    private static final Duration RESUME_TIME = Duration.ofHours(1);
+    private static final CommandSyntax SYNTAX = new CommandSyntax(
+            "",
+            "--prefix PREFIX [--revision REVISION | --to MOMENT]",
+            """
+            Reverts a change of keys, such as an accidental deletion
+            With only --prefix, it lists the recent changes and the likely mistake. With --revision, it shows what it
+            would do to revert that change, and asks. The exit status is 1 if a key cannot be restored.
+            For example: pharos undo --prefix config/
+            See docs/operate/recovery.md.""",
+            Flag.string("prefix", "", "the keys to consider"),
+            Flag.string("revision", "", "revert this revision, or a range such as 17..20; other keys stay"),
+            Flag.string("to", "", "reset the whole prefix to a moment: " + Moment.FORMS),
+            Flag.string("since", "24h", "list the changes since this moment"),
+            Flag.bool("overwrite", "also discard later changes of the affected keys"),
+            Flag.string("from", "", "take the old values from this backup, if the cluster's history is compacted"),
+            BackupCommands.KEY_FILE,
+            Confirmation.DRY_RUN,
+            Confirmation.YES);
 
-    @Override
-    public CommandSyntax syntax() {
-        return new CommandSyntax(
-                "",
-                "--prefix PREFIX --to MOMENT",
-                """
-                Writes back the values that keys had before a mistake; it shows them first, and asks
-                Keys that were written after the mistake stay, and so do keys with leases. If it is interrupted, run it
-                again. For example: pharos undo --prefix config/ --to 10m
-                See docs/operate/recovery.md.""",
-                Flag.string("prefix", "", "the keys to look at"),
-                Flag.string("to", "", "a moment before the mistake: " + Moment.FORMS),
-                Flag.string("until", "", "the mistake's last moment; then the keys that it created are deleted, too"),
-                Flag.bool("overwrite", "also undo all later writes, so that the prefix is as it was"),
-                Flag.string("from", "", "take the old values from this backup, if the cluster's history is compacted"),
-                BackupCommands.KEY_FILE,
-                Confirmation.DRY_RUN,
-                Confirmation.YES);
+    /** The pairs of the prefix at a revision. */
+    private record State(Iterable<KeyValue> pairs, long revision) {}
+
+    private final RunningCommand command;
+    private final ServicesContext cluster;
+    private final KeyHistory history;
+    private final KeyPages now;
+
+    private UndoCommand(RunningCommand command, ServicesContext cluster) {
+        this.command = command;
+        this.cluster = cluster;
+        KeyRange range =
+                KeyRange.prefix(Bytes.copyOf(ByteText.bytes(command.arguments().string("prefix"))));
+        this.now = KeyPages.present(cluster, range);
+        this.history = new KeyHistory(cluster, range, now.revision());
     }
 
-    @Override
-    public void run(RunningCommand command) throws InterruptedException {
+    public static Command create() {
+        return Command.of(SYNTAX, UndoCommand::run);
+    }
+
+    private static void run(RunningCommand command) throws InterruptedException {
         ServicesContext.positional(command, 0, 0);
         if (!command.arguments().isSet("prefix")) {
             throw ExitException.badArguments("--prefix is missing; --prefix '' stands for all keys");
         }
-        BackupCommands.required(command, "to");
-        if (command.arguments().isSet("until") && command.arguments().isTrue("overwrite")) {
-            throw ExitException.badArguments("give either --until or --overwrite");
+        if (Stream.of("revision", "to", "since")
+                        .filter(command.arguments()::isSet)
+                        .count()
+                > 1) {
+            throw ExitException.badArguments("give only one of --revision, --to and --since");
         }
-        if (command.arguments().isSet("until")) {
-            BackupCommands.required(command, "until");
-        }
-        KeyRange range = KeyRange.prefix(
-                Bytes.copyOf(command.arguments().string("prefix").getBytes(StandardCharsets.ISO_8859_1)));
-        Moment moment = Moment.of(command, "to");
         try (ServicesContext cluster = ServicesContext.connect(command)) {
-            ResponseHeader present = KeyPages.present(cluster, range);
-            Path note = resumeNote(command, present.getClusterId());
-            List<Moment> moments = resumed(note, cluster).orElse(List.of(moment, Moment.of(command, "until")));
-            State then = read(command, cluster, range, moments.get(0));
-            if (then.revision() > present.getRevision()) {
-                throw new IllegalStateException("revision " + then.revision() + " is in the future: the cluster is at "
-                        + present.getRevision());
-            }
-            State now = new State(new KeyPages(cluster, range, present.getRevision()), present.getRevision());
-            if (!then.pairs().iterator().hasNext() && !now.pairs().iterator().hasNext()) {
-                throw new IllegalStateException(
-                        "no key has this prefix, neither now nor at revision " + then.revision());
-            }
-            UndoPlan plan = command.arguments().isSet("until")
-                    ? planUntil(readEnd(command, cluster, range, moments.get(1)), then, now)
-                    : new UndoPlan(
-                            then,
-                            now,
-                            revision -> new KeyPages(cluster, range, revision).unlessCompacted(),
-                            command.arguments().isTrue("overwrite") ? Scope.EVERYTHING : Scope.GUESSED,
-                            0);
-            undo(command, cluster, plan, then.revision(), note);
+            new UndoCommand(command, cluster).run();
         } catch (CallFailedException failure) {
-            if (failure.is(EtcdError.COMPACTED)) {
-                throw ExitException.error(
-                        "the cluster's history of that moment is compacted; choose a later one, or take the"
-                                + " old values from a backup with --from");
-            }
-            throw failure;
+            throw failure.is(EtcdError.COMPACTED) ? compacted() : failure;
         } catch (IOException failure) {
             throw ExitException.error(FileErrorText.of(failure));
         }
     }
 
-    private static State read(RunningCommand command, ServicesContext cluster, KeyRange range, Moment moment)
-            throws IOException, InterruptedException {
+    private static ExitException compacted() {
+        return ExitException.error("the cluster has compacted that part of its history; add --from BACKUP to take the"
+                + " old values from a backup");
+    }
+
+    private void run() throws IOException, InterruptedException {
+        if (command.arguments().isSet("revision")) {
+            revert(Revisions.parse(command.arguments().string("revision")));
+        } else if (command.arguments().isSet("to")) {
+            BackupCommands.required(command, "to");
+            reset(Moment.of(command, "to"));
+        } else {
+            list();
+        }
+    }
+
+    private void list() throws InterruptedException {
+        if (command.arguments().isSet("from")) {
+            throw ExitException.badArguments(
+                    "only the cluster's own history can be listed; --from needs --revision or --to");
+        }
+        String since = command.arguments().string("since");
+        Moment start = Moment.parse("since", since, Clock.system(ZoneId.systemDefault()));
+        RecentChanges recent = RecentChanges.read(history, history.revisionAtOrBefore(start));
+        recent.compactedAt()
+                .ifPresent(revision -> cluster.warn(
+                        "The history up to revision " + revision + " is compacted, so earlier changes are not listed."
+                                + " To get older values, use --to with --from BACKUP."));
+        if (recent.revisionCount() == 0) {
+            throw ExitException.error("the available history has no change of this prefix since " + start
+                    + ", apart from keys with leases. Check the prefix, or look further back with --since");
+        }
+        String advice = "The likely mistake is listed first. To revert it, run: " + revertCommand(recent);
+        cluster.print(() -> recent.text() + advice + "\n", recent::json);
+        if (isTrue(Confirmation.YES.name())) {
+            throw failure("nothing was changed, because --yes needs --revision or --to. " + advice);
+        }
+    }
+
+    private void revert(Revisions revisions) throws IOException, InterruptedException {
+        if (revisions.first() == 1) {
+            throw ExitException.badArguments("the first change of a cluster has revision 2");
+        }
+        requirePast(revisions.last());
+        State before = readForRevert(revisions.first() - 1);
+        Optional<UndoPlan.Change> recorded = history.changeOf(revisions);
+        UndoPlan.Change change = recorded.isPresent() ? recorded.get() : changeInBackup(before, revisions);
+        UndoPlan plan = new UndoPlan(before.pairs(), now, isTrue("overwrite") ? change.ignoringLaterWrites() : change);
+        carryOut(plan, preview(plan, before), "--revision " + revisions);
+    }
+
+    private State readForRevert(long revision) throws IOException, InterruptedException {
+        try {
+            return read(new Moment.Revision(revision));
+        } catch (IllegalStateException notInBackup) {
+            throw new IllegalStateException(
+                    notInBackup.getMessage() + ". Unlike --revision, --to resets the whole prefix, so check its plan",
+                    notInBackup);
+        }
+    }
+
+    /** Without the history, only the states before and after the revisions tell what they changed. */
+    private UndoPlan.Change changeInBackup(State before, Revisions revisions) throws IOException, InterruptedException {
+        if (revisions.rangeCount() > 1) {
+            throw ExitException.badArguments("the cluster has compacted these revisions; revert one range at a time");
+        }
+        State after = readForRevert(revisions.last());
+        Set<ByteString> changed = UndoPlan.differences(before.pairs(), after.pairs());
+        if (changed.isEmpty()) {
+            throw ExitException.error("revision " + revisions + " changed no key with this prefix");
+        }
+        cluster.warn(
+                "The history is compacted, so a key that was created and deleted again since then looks untouched.");
+        return new UndoPlan.Change(changed::contains, UndoPlan.differences(after.pairs(), now)::contains, Set.of());
+    }
+
+    private void reset(Moment moment) throws IOException, InterruptedException {
+        State before = read(moment);
+        requirePast(before.revision());
+        RecentChanges since = RecentChanges.read(history, before.revision());
+        if (since.revisionCount() == 0
+                && !before.pairs().iterator().hasNext()
+                && !now.iterator().hasNext()) {
+            throw ExitException.error("no key has this prefix, neither now nor at revision " + before.revision());
+        }
+        UndoPlan plan = new UndoPlan(before.pairs(), now, UndoPlan.Change.everything(since.deletedKeys()));
+        Preview preview = preview(plan, before);
+
+        boolean mayDiscardOtherWork = since.revisionCount() > 1
+                || (since.compactedAt().isPresent() && preview.writes() > preview.count(Action.RESTORE));
+        if (mayDiscardOtherWork && preview.writes() > 0) {
+            warnOfOtherWork(moment, before.revision(), since);
+        }
+        carryOut(plan, preview, "--to " + before.revision());
+    }
+
+    /** A time is only an estimate of the mistake, so without a person who reads the plan it is not enough. */
+    private void warnOfOtherWork(Moment moment, long revision, RecentChanges since) {
+        String alternative =
+                since.revisionCount() == 0 ? "" : " To revert only the likely mistake, run: " + revertCommand(since);
+        cluster.warn("This discards every change since revision " + revision + ", not only a mistake."
+                + (since.revisionCount() == 0 ? "" : "\n" + since.text().stripTrailing()));
+        if (isUnattended() && moment instanceof Moment.Time) {
+            throw failure("nothing was changed, because it is not clear which change is the mistake. To discard all"
+                    + " changes since that moment, add --overwrite." + alternative);
+        }
+        if (!alternative.isEmpty()) {
+            cluster.warn(alternative.strip());
+        }
+    }
+
+    private void requirePast(long revision) {
+        if (revision > now.revision()) {
+            throw ExitException.error(
+                    "revision " + revision + " is in the future: the cluster is at " + now.revision());
+        }
+    }
+
+    /** Reads a state from the backup, if there is one and the cluster cannot provide the state. */
+    private State read(Moment moment) throws IOException, InterruptedException {
         Optional<String> backup = command.arguments().optionalString("from");
-        if (backup.isEmpty()) {
-            long revision = revisionOf(moment, cluster);
-            return new State(new KeyPages(cluster, range, revision), revision);
+        if (backup.isEmpty() || moment instanceof Moment.Revision) {
+            long revision = history.revisionAt(moment);
+            requirePast(revision);
+            KeyPages pairs = new KeyPages(cluster, now.range(), revision);
+            if (pairs.isAvailable()) {
+                return new State(pairs, revision);
+            }
         }
         try (WorkFolder work = WorkFolder.create(command.processContext().environment())) {
-            StoreImage image = BackupReader.read(command, backup.get(), moment, work);
+            String place = backup.orElseThrow(UndoCommand::compacted);
+            BackupReader.clusterOf(command, place, work)
+                    .filter(id -> id != now.header().getClusterId())
+                    .ifPresent(id -> warnOfOtherCluster());
+            StoreImage image = BackupReader.read(command, place, moment, work);
             return new State(
-                    image.pairs(range).stream().map(EncodedKeyValue::toMessage).toList(), image.revision());
+                    image.pairs(now.range()).stream()
+                            .map(EncodedKeyValue::toMessage)
+                            .toList(),
+                    image.revision());
         }
     }
 
-    /** A backup is often older than the mistake, so it is only asked for an end that the cluster no longer has. */
-    private static State readEnd(RunningCommand command, ServicesContext cluster, KeyRange range, Moment moment)
-            throws IOException, InterruptedException {
-        try {
-            long revision = revisionOf(moment, cluster);
-            Optional<State> known =
-                    new KeyPages(cluster, range, revision).unlessCompacted().map(pairs -> new State(pairs, revision));
-            if (known.isPresent()) {
-                return known.get();
-            }
-        } catch (IllegalStateException unknown) {
-            // Without a backup, the read below fails in the same way.
+    private void warnOfOtherCluster() {
+        String problem = "the backup is from another cluster, or from this one before a restore";
+        if (isUnattended()) {
+            throw failure("nothing was changed: " + problem + ". To use it anyway, add --overwrite");
         }
-        return read(command, cluster, range, moment);
+        cluster.warn("Warning: " + problem + ".");
     }
 
-    private static long revisionOf(Moment moment, ServicesContext cluster) throws InterruptedException {
-        if (moment instanceof Moment.Revision revision) {
-            return revision.number();
-        }
-        try {
-            return new ConsolePages(cluster)
-                    .get("moment", Map.of("time", moment.toString(), "exact", "true"))
-                    .getAsJsonObject("past")
-                    .get("revision")
-                    .getAsLong();
-        } catch (ExitException noMember) {
-            throw ExitException.error("only members of Pharos know the times of revisions; give a revision");
-        } catch (IllegalArgumentException unknown) {
-            throw new IllegalStateException(
-                    unknown.getMessage() + "; a backup may have that moment, see --from", unknown);
-        }
+    /** Returns whether nobody reads the plan, and the user has not accepted the loss of other changes either. */
+    private boolean isUnattended() {
+        return isTrue(Confirmation.YES.name()) && !isTrue(Confirmation.DRY_RUN.name()) && !isTrue("overwrite");
     }
 
-    private static UndoPlan planUntil(State end, State then, State now) {
-        if (end.revision() <= then.revision()) {
-            throw ExitException.badArguments("--until must come after --to, which is revision " + then.revision());
-        }
-        State last = end.revision() < now.revision() ? end : now;
-        return new UndoPlan(then, now, revision -> Optional.of(last.pairs()), Scope.NAMED, last.revision());
-    }
-
-    private static void undo(RunningCommand command, ServicesContext cluster, UndoPlan plan, long revision, Path note)
-            throws IOException {
-        Preview preview = new Preview();
+    private Preview preview(UndoPlan plan, State before) {
+        Preview preview = new Preview(before.revision());
         plan.forEach(preview::add);
-        JsonObject json = preview.toJson(revision);
-        if (CommonFlags.isJsonOutput(command.arguments())
-                && !command.arguments().isTrue("yes")) {
-            cluster.warn(preview.text(revision, plan.end()));
-        } else if (!CommonFlags.isJsonOutput(command.arguments())) {
-            cluster.print(() -> preview.text(revision, plan.end()), () -> json);
+        if (!CommonFlags.isJsonOutput(command.arguments())) {
+            cluster.print(preview::text, JsonObject::new);
+        } else if (!isTrue(Confirmation.YES.name())) {
+            cluster.warn(preview.text());
         }
-        if (preview.writes() == 0 || command.arguments().isTrue(Confirmation.DRY_RUN.name())) {
-            cluster.print(() -> "Nothing was changed.\n", () -> json);
-            return;
-        }
-        Confirmation.require(command, "Write these " + preview.writes() + " keys?");
-        boolean hasEnd = command.arguments().isSet("until");
-        if (hasEnd || !(Moment.of(command, "to") instanceof Moment.Revision)) {
-            saveNote(note, revision + (hasEnd ? UNTIL + plan.end().orElseThrow() : ""), cluster);
-        }
+        return preview;
+    }
+
+    /** @param selection the flags that select the same change at any later time */
+    private void carryOut(UndoPlan plan, Preview preview, String selection) {
         UndoWriter writer = new UndoWriter(cluster, command.progress(), preview.writes());
-        plan.forEach(writer::add);
-        writer.finish();
-        Files.deleteIfExists(note);
+        boolean isDryRun = isTrue(Confirmation.DRY_RUN.name());
+        try {
+            if (preview.writes() > 0 && !isDryRun) {
+                Confirmation.require(command, "Change " + keys(preview.writes()) + "?");
+                writer.write(plan);
+            }
+        } catch (CallFailedException stopped) {
+            printResult(
+                    preview, writer, "Changed at least " + writer.written() + " of " + keys(preview.writes()) + ".");
+            throw failure("the undo is incomplete: " + stopped.getMessage() + ". To continue it, run: "
+                    + commandWith(selection
+                            + (isTrue("overwrite") ? " --overwrite" : "")
+                            + flags("from", BackupCommands.KEY_FILE.name())));
+        }
+        printResult(
+                preview,
+                writer,
+                writer.written() == 0 ? "Nothing was changed." : "Changed " + keys(writer.written()) + ".");
+        List<String> reasons = new ArrayList<>(preview.failures());
+        if (!writer.skipped().isEmpty()) {
+            reasons.add("another client wrote " + TerminalText.line(String.join(", ", writer.skipped()))
+                    + " during the undo");
+        }
+        if (!reasons.isEmpty()) {
+            throw failure(
+                    "not all keys " + (isDryRun ? "can be" : "were") + " restored: " + String.join("; ", reasons));
+        }
+    }
+
+    private void printResult(Preview preview, UndoWriter writer, String summary) {
+        JsonObject json = preview.json();
         json.addProperty("written", writer.written());
-        json.addProperty("changedMeanwhile", preview.writes() - writer.written());
+        json.add("changedMeanwhile", new Gson().toJsonTree(writer.skipped()));
+        String takeBack = commandWith("--revision " + writer.revisions());
+        if (writer.written() > 0) {
+            json.addProperty("undoCommand", takeBack);
+        }
         cluster.print(
-                () -> "Wrote " + writer.written() + " keys."
-                        + (writer.written() == preview.writes() ? "" : " The others have changed meanwhile, and stay.")
-                        + "\n",
+                () -> summary + (writer.written() > 0 ? " To revert this undo, run: " + takeBack : "") + "\n",
                 () -> json);
     }
 
-    /** Returns the file in which a run with these arguments notes its revisions while it writes. */
-    private static Path resumeNote(RunningCommand command, long clusterId) {
-        Map<String, String> environment = command.processContext().environment();
-        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-        String run = clusterId + " " + command.arguments().string("to") + " "
-                + command.arguments().string("until") + " "
-                + command.arguments().string("prefix");
-        return RawProcessArguments.path(environment.getOrDefault("XDG_STATE_HOME", home + "/.local/state"))
-                .resolve("pharos/undo-" + UUID.nameUUIDFromBytes(run.getBytes(UTF_8)));
+    private String revertCommand(RecentChanges recent) {
+        return commandWith("--revision " + recent.likelyMistake());
     }
 
-    private static Optional<List<Moment>> resumed(Path note, ServicesContext cluster) throws IOException {
-        if (!Files.isRegularFile(note)
-                || Files.getLastModifiedTime(note).toInstant().plus(RESUME_TIME).isBefore(Instant.now())) {
-            return Optional.empty();
+    /** Returns a command for the same prefix of the same cluster. */
+    private String commandWith(String selection) {
+        String[] connection = ConnectionFlags.ALL.stream()
+                .map(ConnectionFlags.Definition::name)
+                .filter(name -> !SECRET_FLAGS.contains(name))
+                .toArray(String[]::new);
+        return "pharos undo --prefix "
+                + ShellWords.quote(ByteText.toUnicode(command.arguments().string("prefix"))) + " " + selection
+                + flags(connection);
+    }
+
+    /** Repeats those of some flags that were given, without the password of {@code --user}. */
+    private String flags(String... names) {
+        StringBuilder flags = new StringBuilder();
+        for (String name : names) {
+            if (command.arguments().isSet(name)) {
+                String value = ByteText.toUnicode(command.arguments().string(name));
+                flags.append(
+                        " --" + name + "=" + ShellWords.quote(name.equals("user") ? value.split(":", 2)[0] : value));
+            }
         }
-        String revisions = Files.readString(note).strip();
-        cluster.warn("continuing an interrupted undo to revision " + revisions + "; to start anew, delete " + note);
-        return Optional.of(Stream.of(revisions.split(UNTIL))
-                .map(text -> Moment.parse("to", text, Clock.systemUTC()))
-                .toList());
+        return flags.toString();
     }
 
-    private static void saveNote(Path note, String revisions, ServicesContext cluster) {
-        try {
-            Files.createDirectories(note.resolveSibling("."));
-            DurableFiles.replace(note, revisions + "\n");
-        } catch (IOException readOnly) {
-            cluster.warn("if this is interrupted, run it again with --to " + revisions);
-        }
+    private boolean isTrue(String flag) {
+        return command.arguments().isTrue(flag);
     }
 
-    /** Counts the steps, and keeps the first ones of each kind. */
+    private static ExitException failure(String text) {
+        return ExitException.error(ByteText.ofUnicode(text));
+    }
+
+    private static String keys(long count) {
+        return count + (count == 1 ? " key" : " keys");
+    }
+
+    /** All steps of a plan, with only the beginnings of their values. */
     private static final class Preview {
-        private final Map<UndoPlan.Action, Long> counts = new EnumMap<>(UndoPlan.Action.class);
-        private final List<Step> shown = new ArrayList<>();
+        private record Row(String key, String before, String now) {}
+
+        private final long revision;
+        private final Map<Action, List<Row>> rows = new EnumMap<>(Action.class);
+
+        Preview(long revision) {
+            this.revision = revision;
+        }
 
         void add(Step step) {
-            if (counts.merge(step.action(), 1L, Long::sum) <= SHOWN_KEYS) {
-                shown.add(step);
-            }
+            rows.computeIfAbsent(step.action(), first -> new ArrayList<>())
+                    .add(new Row(step.key().toStringUtf8(), excerpt(step.before()), excerpt(step.now())));
+        }
+
+        private static String excerpt(KeyValue pair) {
+            int length = Math.min(SHOWN_CHARS, pair.getValue().size());
+            String text = TerminalText.line(pair.getValue().substring(0, length).toStringUtf8());
+            return UndoPlan.exists(pair) ? "\"" + text + (pair.getValue().size() > length ? "...\"" : "\"") : "-";
+        }
+
+        long count(Action action) {
+            return rows.getOrDefault(action, List.of()).size();
         }
 
         long writes() {
-            return counts.keySet().stream()
-                    .filter(UndoPlan.Action::writes)
-                    .mapToLong(counts::get)
+            return Stream.of(Action.values())
+                    .filter(Action::writes)
+                    .mapToLong(this::count)
                     .sum();
         }
 
-        String text(long revision, OptionalLong end) {
-            if (counts.isEmpty()) {
-                return "The keys are as they were at revision " + revision + ".\n";
+        List<String> failures() {
+            List<String> failures = new ArrayList<>();
+            if (count(Action.CONFLICT) > 0) {
+                failures.add(keys(count(Action.CONFLICT)) + " changed again later, which --overwrite would discard");
             }
-            AlignedColumns table =
-                    AlignedColumns.withHead("ACTION", "KEY", "AT REVISION " + revision, "NOW", "WRITTEN IN");
-            for (UndoPlan.Action action : counts.keySet()) {
-                shown.stream()
-                        .filter(step -> step.action() == action)
-                        .forEach(step -> table.row(
-                                label(action),
-                                TerminalText.line(step.key().toStringUtf8()),
-                                excerpt(step.then()),
-                                excerpt(step.now()),
-                                step.now().getModRevision() == 0
-                                        ? ""
-                                        : Long.toString(step.now().getModRevision())));
-                if (counts.get(action) > SHOWN_KEYS) {
-                    table.row(label(action), "and " + (counts.get(action) - SHOWN_KEYS) + " more", "", "", "");
-                }
+            if (count(Action.LEASED) > 0) {
+                failures.add(keys(count(Action.LEASED))
+                        + " with a lease can only be written by the application that holds it");
             }
-            boolean leavesSome =
-                    counts.containsKey(UndoPlan.Action.LEAVE_LATER) || counts.containsKey(UndoPlan.Action.LEAVE_NEW);
-            return table + explain(revision, end) + (leavesSome ? " --overwrite undoes the rest, too.\n" : "\n");
+            return failures;
         }
 
-        private static String explain(long revision, OptionalLong end) {
-            if (end.isEmpty()) {
-                return "No key was deleted, so each key's first change counts as the mistake; --until limits that.";
+        String text() {
+            if (rows.isEmpty()) {
+                return "There is nothing to revert: the affected keys already have the values of revision " + revision
+                        + ".\n";
             }
-            return end.getAsLong() == revision
-                    ? "The history of the deletion is compacted, so keys that exist stay; --until names the"
-                            + " mistake's end."
-                    : "The mistake ends with revision " + end.getAsLong() + ", so keys that were written later stay.";
+            AlignedColumns table = AlignedColumns.withHead("ACTION", "KEY", "AT REVISION " + revision, "NOW");
+            rows.forEach((action, keys) -> keys.forEach(
+                    row -> table.row(label(action), TerminalText.line(row.key()), row.before(), row.now())));
+            return table.toString();
         }
 
-        private static String label(UndoPlan.Action action) {
+        private static String label(Action action) {
             return switch (action) {
                 case RESTORE -> "restore";
                 case REVERT -> "revert";
                 case DELETE -> "delete";
-                case LEAVE_LATER -> "leave: written later";
-                case LEAVE_NEW -> "leave: new";
-                case LEAVE_LEASED -> "leave: has a lease";
+                case STAYS_DELETED -> "stays deleted: created later";
+                case CONFLICT -> "not restored: changed again";
+                case LEASED -> "not restored: has a lease";
             };
         }
 
-        private static String excerpt(KeyValue pair) {
-            String text = TerminalText.line(pair.getValue()
-                    .substring(0, Math.min(SHOWN_CHARS, pair.getValue().size()))
-                    .toStringUtf8());
-            return pair.getCreateRevision() == 0
-                    ? "-"
-                    : "\"" + text + (pair.getValue().size() > SHOWN_CHARS ? "...\"" : "\"");
-        }
-
-        JsonObject toJson(long revision) {
-            JsonObject numbers = new JsonObject();
+        JsonObject json() {
+            JsonObject counts = new JsonObject();
             JsonArray keys = new JsonArray();
-            Stream.of(UndoPlan.Action.values())
-                    .forEach(action -> numbers.addProperty(
-                            action.name().toLowerCase(Locale.ROOT), counts.getOrDefault(action, 0L)));
-            for (Step step : shown) {
-                JsonObject key = new JsonObject();
-                key.addProperty("key", step.key().toStringUtf8());
-                key.addProperty("action", step.action().name().toLowerCase(Locale.ROOT));
-                keys.add(key);
+            for (Action action : Action.values()) {
+                String name = action.name().toLowerCase(Locale.ROOT);
+                counts.addProperty(name, count(action));
+                for (Row row : rows.getOrDefault(action, List.of())) {
+                    JsonObject key = new JsonObject();
+                    key.addProperty("key", row.key());
+                    key.addProperty("action", name);
+                    keys.add(key);
+                }
             }
             JsonObject json = new JsonObject();
             json.addProperty("revision", revision);
-            json.add("counts", numbers);
-            json.add("firstKeys", keys);
-            json.addProperty("written", 0);
+            json.add("counts", counts);
+            json.add("keys", keys);
             return json;
         }
     }

@@ -29,6 +29,8 @@ final class UndoWriter {
     private final ProgressLine progress;
     private final long total;
     private final List<Step> batch = new ArrayList<>();
+    private final Revisions revisions = new Revisions();
+    private final List<String> skipped = new ArrayList<>();
     private long batchBytes;
     private long written;
 
@@ -38,9 +40,19 @@ final class UndoWriter {
         this.total = total;
     }
 
-    void add(Step step) {
+    /** Writes all steps. After a {@link CallFailedException}, one more transaction than reported may have applied. */
+    void write(UndoPlan plan) {
+        try {
+            plan.forEach(this::add);
+            flush();
+        } finally {
+            progress.clear();
+        }
+    }
+
+    private void add(Step step) {
         if (step.action().writes()) {
-            long bytes = 2L * step.key().size() + step.then().getValue().size();
+            long bytes = 2L * step.key().size() + step.before().getValue().size();
             if (batch.size() == MAX_OPERATIONS || batchBytes + bytes > MAX_BYTES) {
                 flush();
             }
@@ -49,9 +61,13 @@ final class UndoWriter {
         }
     }
 
-    void finish() {
-        flush();
-        progress.clear();
+    Revisions revisions() {
+        return revisions;
+    }
+
+    /** Returns the keys that changed after the plan was made, and were therefore not written. */
+    List<String> skipped() {
+        return skipped;
     }
 
     long written() {
@@ -59,15 +75,7 @@ final class UndoWriter {
     }
 
     private void flush() {
-        try {
-            write(batch);
-        } catch (CallFailedException failure) {
-            progress.clear();
-            throw new IllegalStateException(
-                    "stopped after " + written + " of " + total + " keys: " + failure.getMessage()
-                            + "; run the command again to go on",
-                    failure);
-        }
+        write(batch);
         batch.clear();
         batchBytes = 0;
         progress.showPercentage("writing", written, total);
@@ -83,6 +91,8 @@ final class UndoWriter {
         } else if (steps.size() > 1) {
             write(steps.subList(0, steps.size() / 2));
             write(steps.subList(steps.size() / 2, steps.size()));
+        } else {
+            skipped.add(steps.get(0).key().toStringUtf8());
         }
     }
 
@@ -95,11 +105,14 @@ final class UndoWriter {
             writes.add(
                     step.action() == UndoPlan.Action.DELETE
                             ? Delete.key(key)
-                            : Put.of(key, Bytes.fromByteString(step.then().getValue())));
+                            : Put.of(key, Bytes.fromByteString(step.before().getValue())));
         }
         try {
-            return kv.commit(Txn.when(unchanged.toArray(Compare[]::new)).then(writes.toArray(Operation[]::new)))
-                    .succeeded();
+            var result = kv.commit(Txn.when(unchanged.toArray(Compare[]::new)).then(writes.toArray(Operation[]::new)));
+            if (result.succeeded()) {
+                revisions.add(result.revision(), result.revision());
+            }
+            return result.succeeded();
         } catch (CallFailedException failure) {
             if (steps.size() > 1
                     && (failure.is(EtcdError.TOO_MANY_OPERATIONS) || failure.is(EtcdError.REQUEST_TOO_LARGE))) {

@@ -110,8 +110,11 @@ class RecoveryRunbookTest {
                 .contains("The cluster had the same");
         awaitBackup();
         String moment = Instant.now().toString();
+        long mistake = kv.delete("config/db").revision();
+        run(String.join("", Runbook.blocks("Undo a mistake")).replace("--revision 8", "--revision " + mistake));
+        assertThat(value("config/db")).isEqualTo("postgres");
         kv.delete("config/db");
-        run(runbook("Undo a mistake").replace("10m", moment));
+        run(runbook("Reset a prefix to a moment").replace("10m", moment));
         assertThat(value("config/db")).isEqualTo("postgres");
 
         kv.delete("config/db");

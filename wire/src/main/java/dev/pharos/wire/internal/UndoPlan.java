@@ -2,188 +2,151 @@ package dev.pharos.wire.internal;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Decides which keys an undo writes back, for {@code pharos undo} and the console. It compares a range at a moment with
- * the same range now, so it needs none of the changes in between. Once a part of a plan is carried out, a new plan for
- * the same moment has just the rest.
+ * Decides what an undo does with each key, for {@code pharos undo} and the console.
  *
- * <p>The mistake is what happened after the moment, up to its <i>end</i>; keys that were written later stay. If nobody
- * names the end, it is the first revision that deleted a key, and keys that were deleted later come back, too. If none
- * was deleted, the mistake is the first change of each key. Keys with leases belong to running programs, and always
- * stay as they are.
+ * <p>An undo reverts a <i>change</i>: one revision, several, or everything after a moment. Each key of the change gets
+ * the state that it had before the change, and all other keys stay. A key that already has that state needs no step,
+ * so the plan of an interrupted undo contains just the rest.
+ *
+ * @param before the pairs just before the change, in the order of their keys
+ * @param now the present pairs, in the order of their keys
  */
-public final class UndoPlan {
-    /** What happens to a key that differs. */
+public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change change) {
+    private static final KeyValue NONE = KeyValue.getDefaultInstance();
+    private static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
+
+    /** What happens to a key. */
     public enum Action {
+        /** The key is created again. */
         RESTORE,
+        /** The key gets its old value. */
         REVERT,
+        /** The change created the key, so it is deleted. */
         DELETE,
-        LEAVE_LATER,
-        LEAVE_NEW,
-        LEAVE_LEASED;
+        /** The change created and deleted the key, so there is no earlier value to restore. */
+        STAYS_DELETED,
+        /** The key was written or deleted after the change, and stays as it is. */
+        CONFLICT,
+        /** The key had or has a lease. It belongs to a running application, and stays as it is. */
+        LEASED;
 
         public boolean writes() {
             return this == RESTORE || this == REVERT || this == DELETE;
         }
-    }
 
-    /** What the user says about the mistake. */
-    public enum Scope {
-        /** Nothing. Keys that didn't exist at the moment stay. */
-        GUESSED,
-        /** Its end. Keys that it created are deleted. */
-        NAMED,
-        /** That all writes count, up to now. */
-        EVERYTHING
-    }
-
-    /** A key that differs. A pair is the default instance where the key didn't exist. */
-    public record Step(Action action, KeyValue then, KeyValue now) {
-        public ByteString key() {
-            return exists(then) ? then.getKey() : now.getKey();
+        /** Returns whether the key still differs from its old state after the undo. */
+        public boolean isFailure() {
+            return this == CONFLICT || this == LEASED;
         }
     }
 
-    /** Reads the range in the past. */
-    public interface Past {
-        /** Returns its pairs in the order of their keys; nothing if that revision is compacted. */
-        Optional<Iterable<KeyValue>> at(long revision);
+    /**
+     * The keys that a change affected.
+     *
+     * @param includes tests whether the change wrote or deleted a key
+     * @param isWrittenLater tests whether something else wrote or deleted a key afterwards
+     * @param deletedKeys the keys that the change deleted, as far as they are known
+     */
+    public record Change(
+            Predicate<ByteString> includes, Predicate<ByteString> isWrittenLater, Set<ByteString> deletedKeys) {
+        /** Returns the change that consists of everything up to now. */
+        public static Change everything(Set<ByteString> deletedKeys) {
+            return new Change(key -> true, key -> false, deletedKeys);
+        }
+
+        /** Returns the same change, but lets the undo overwrite later writes to its keys. */
+        public Change ignoringLaterWrites() {
+            return new Change(includes, key -> false, deletedKeys);
+        }
     }
 
-    /** The pairs of the range at a revision, in the order of their keys. They are read several times. */
-    public record State(Iterable<KeyValue> pairs, long revision) {}
+    /** An affected key. A pair is the default instance where the key did not exist. */
+    public record Step(Action action, ByteString key, KeyValue before, KeyValue now) {}
 
-    private static final KeyValue NONE = KeyValue.getDefaultInstance();
-
-    private final State then;
-    private final State now;
-    private final Past past;
-    private final Scope scope;
-    private final OptionalLong end;
-
-    /** @param namedEnd the last revision of the mistake, for {@link Scope#NAMED}; the past must have it */
-    public UndoPlan(State then, State now, Past past, Scope scope, long namedEnd) {
-        this.then = then;
-        this.now = now;
-        this.past = past;
-        this.scope = scope;
-        this.end = switch (scope) {
-            case GUESSED -> findDeletion();
-            case NAMED -> OptionalLong.of(namedEnd);
-            case EVERYTHING -> OptionalLong.of(now.revision());
-        };
+    /** Returns the keys whose existence, value or lease differs between two states. */
+    public static Set<ByteString> differences(Iterable<KeyValue> earlier, Iterable<KeyValue> later) {
+        Set<ByteString> keys = new HashSet<>();
+        new UndoPlan(earlier, later, Change.everything(Set.of())).forEach(step -> keys.add(step.key()));
+        return keys;
     }
 
-    /** Returns the last revision of the mistake; nothing if it is the first change of each key. */
-    public OptionalLong end() {
-        return end;
+    /** Returns whether a key has the same existence, value and lease in two states. */
+    public static boolean isSame(KeyValue one, KeyValue other) {
+        return exists(one) == exists(other)
+                && one.getValue().equals(other.getValue())
+                && one.getLease() == other.getLease();
     }
 
-    private static boolean exists(KeyValue pair) {
+    public static boolean exists(KeyValue pair) {
         return pair.getCreateRevision() != 0;
     }
 
-    /** Returns the moment itself if the deletion is compacted, so that every write since then counts as a later one. */
-    private OptionalLong findDeletion() {
-        if (!lacksKey(now.pairs())) {
-            return OptionalLong.empty();
-        }
-        long complete = then.revision();
-        long lacking = now.revision();
-        boolean isKnown = true;
-        while (lacking - complete > 1) {
-            long middle = complete + (lacking - complete) / 2;
-            Optional<Iterable<KeyValue>> pairs = past.at(middle);
-            if (pairs.filter(this::lacksKey).isPresent()) {
-                lacking = middle;
-            } else {
-                complete = middle;
-                isKnown = pairs.isPresent();
-            }
-        }
-        return OptionalLong.of(isKnown ? lacking : then.revision());
-    }
-
-    /** Returns whether a key of the moment was deleted before this later state, even if it exists again. */
-    private boolean lacksKey(Iterable<KeyValue> later) {
-        Cursor cursor = new Cursor(later);
-        for (KeyValue old : then.pairs()) {
-            if (old.getLease() == 0 && cursor.find(old.getKey()).getCreateRevision() != old.getCreateRevision()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Passes on the keys that differ, in order. */
+    /** Passes on the steps. Each call reads both states again, and keeps no values in memory. */
     public void forEach(Consumer<Step> steps) {
-        Cursor olds = new Cursor(then.pairs());
-        Cursor currents = new Cursor(now.pairs());
-        Cursor atEnd =
-                new Cursor(scope == Scope.NAMED ? past.at(end.orElseThrow()).orElseThrow() : List.of());
+        SortedSet<ByteString> inNeitherState = new TreeSet<>(KEY_ORDER);
+        inNeitherState.addAll(change.deletedKeys());
+        Cursor olds = new Cursor(before);
+        Cursor currents = new Cursor(now);
         while (exists(olds.next) || exists(currents.next)) {
-            boolean isOldFirst = exists(olds.next) && (!exists(currents.next) || olds.isBefore(currents.next.getKey()));
-            ByteString key = (isOldFirst ? olds : currents).next.getKey();
-            KeyValue old = olds.find(key);
-            KeyValue current = currents.find(key);
-            if (exists(old) != exists(current) || !old.getValue().equals(current.getValue())) {
-                steps.accept(new Step(decide(old, current, atEnd.find(key)), old, current));
+            ByteString key = (olds.isAhead(currents) ? olds : currents).next.getKey();
+            KeyValue old = olds.take(key);
+            KeyValue current = currents.take(key);
+            inNeitherState.remove(key);
+            if (change.includes().test(key) && !isSame(old, current)) {
+                steps.accept(new Step(decide(key, old, current), key, old, current));
             }
         }
+        inNeitherState.stream()
+                .filter(change.isWrittenLater().negate())
+                .forEach(key -> steps.accept(new Step(Action.STAYS_DELETED, key, NONE, NONE)));
     }
 
-    private Action decide(KeyValue old, KeyValue current, KeyValue atEnd) {
+    private Action decide(ByteString key, KeyValue old, KeyValue current) {
         if (old.getLease() != 0 || current.getLease() != 0) {
-            return Action.LEAVE_LEASED;
+            return Action.LEASED;
+        }
+        if (change.isWrittenLater().test(key)) {
+            return Action.CONFLICT;
         }
         if (!exists(current)) {
-            return exists(atEnd) ? Action.LEAVE_LATER : Action.RESTORE;
-        }
-        if (!exists(old) && scope == Scope.GUESSED) {
-            return Action.LEAVE_NEW;
-        }
-        boolean isMistake = end.isPresent()
-                ? current.getModRevision() <= end.getAsLong()
-                : current.getVersion() == old.getVersion() + 1;
-        if (!isMistake) {
-            return Action.LEAVE_LATER;
+            return Action.RESTORE;
         }
         return exists(old) ? Action.REVERT : Action.DELETE;
     }
 
-    /** Finds keys in pairs that are in order. */
+    /** Reads the pairs of one state. */
     private static final class Cursor {
         private final Iterator<KeyValue> pairs;
-        private KeyValue next = NONE;
+        private KeyValue next;
 
-        Cursor(Iterable<KeyValue> pairs) {
-            this.pairs = pairs.iterator();
-            take();
+        Cursor(Iterable<KeyValue> state) {
+            pairs = state.iterator();
+            next = pairs.hasNext() ? pairs.next() : NONE;
         }
 
-        private KeyValue take() {
+        /** Returns whether the next key of this cursor comes first. */
+        boolean isAhead(Cursor other) {
+            return exists(next) && (!exists(other.next) || KEY_ORDER.compare(next.getKey(), other.next.getKey()) < 0);
+        }
+
+        /** Returns the next pair and moves past it, if it has this key. */
+        KeyValue take(ByteString key) {
+            if (!next.getKey().equals(key)) {
+                return NONE;
+            }
             KeyValue taken = next;
             next = pairs.hasNext() ? pairs.next() : NONE;
             return taken;
-        }
-
-        boolean isBefore(ByteString key) {
-            return exists(next)
-                    && ByteString.unsignedLexicographicalComparator().compare(next.getKey(), key) < 0;
-        }
-
-        /** Moves past a key, and returns its pair if there is one. */
-        KeyValue find(ByteString key) {
-            while (isBefore(key)) {
-                take();
-            }
-            return next.getKey().equals(key) ? take() : NONE;
         }
     }
 }

@@ -45,7 +45,8 @@ final class PageResponder implements AutoCloseable {
     private static final int MAX_BODY_BYTES = 256 * 1024;
 
     /** These have no values of keys, so they may be served while the console is off. */
-    private static final List<String> PAGES_OF_COMMANDS = List.of("bundle", "doctor", "moment", "quotas", "top");
+    private static final List<String> PAGES_OF_COMMANDS =
+            List.of("bundle", "doctor", "moment", "quotas", "times", "top");
 
     private static final int MAX_AUDITED_CHARS = 1024;
 

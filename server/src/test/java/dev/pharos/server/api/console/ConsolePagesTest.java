@@ -77,6 +77,19 @@ class ConsolePagesTest {
     }
 
     @Test
+    void an_undo_reverts_one_revision_or_resets_the_folder_to_it() {
+        client.put("undo/a", "good");
+        long mistake = client.put("undo/a", "bad");
+        client.put("undo/b", "later");
+        String page = "undo?prefix=undo/&revision=" + mistake;
+
+        assertThat(client.page(page + "&only=true").get("steps"))
+                .isEqualTo(json("[{key:'undo/a',action:'REVERT',modRevision:" + mistake + ",value:'Z29vZA=='}]"));
+        assertThat(client.page(page).get("steps"))
+                .isEqualTo(json("[{key:'undo/b',action:'DELETE',modRevision:" + (mistake + 1) + ",value:''}]"));
+    }
+
+    @Test
     void long_lists_and_long_keys_continue_on_the_next_page_without_a_gap() {
         List<String> keys = IntStream.range(1000, 1300)
                 .mapToObj(number -> "long/" + number + "x".repeat(number < 1150 ? 0 : 12_000))

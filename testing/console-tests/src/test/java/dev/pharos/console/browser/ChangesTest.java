@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.registration.Registration;
@@ -202,15 +203,20 @@ class ChangesTest {
     @Test
     void the_deletion_of_a_folder_is_undone_without_what_was_written_later() {
         shop.client.kv().put("mishap/a", "1");
-        long before = shop.client.kv().put("mishap/b", "1").revision();
-        shop.client.kv().delete(Delete.prefix("mishap/"));
+        shop.client.kv().put("mishap/b", "1");
+        long mistake = shop.client.kv().delete(Delete.prefix("mishap/")).revision();
         shop.client.kv().put("mishap/b", "2");
         openForChanges("keys?prefix=mishap/");
-        browser.run("location.hash += '&revision=' + arguments[0]", before);
-        browser.click("Undo later changes");
-        browser.awaitMatch("mishap/a is created again mishap/b stays: it was written later");
+        browser.run("location.hash += '&revision=' + arguments[0]", mistake);
+        browser.click("Undo this revision");
+        browser.awaitMatch("mishap/a is created again mishap/b is not restored: it was changed again");
         browser.confirm("Write back");
         assertThat(List.of(shop.valueOf("mishap/a"), shop.valueOf("mishap/b"))).containsExactly("1", "2");
+
+        browser.click("Reset to this revision");
+        browser.awaitMatch("mishap/a is deleted mishap/b is deleted");
+        browser.confirm("Write back");
+        assertThat(shop.client.kv().get(Get.prefix("mishap/")).keyValues()).isEmpty();
     }
 
     @Test

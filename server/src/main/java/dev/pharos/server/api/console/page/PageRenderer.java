@@ -25,7 +25,7 @@ public final class PageRenderer {
     /** The parameters of all pages. Others are ignored. */
     public static final Set<String> PARAMETERS = Set.of(
             ("revision time folder filter service port prefix from key version text values lease proxy generation user"
-                            + " address window sort quick exact")
+                            + " address window sort quick exact only after")
                     .split(" "));
 
     /** The page that is asked with a POST, and the parameter in which it gets the body. */
@@ -46,6 +46,7 @@ public final class PageRenderer {
             Map.entry("config", ConfigPage::render),
             Map.entry(POSTED_PAGE, ConfigPage::plan),
             Map.entry("undo", UndoPage::render),
+            Map.entry("times", UndoPage::renderTimes),
             Map.entry("leases", LeasesPage::render),
             Map.entry("haproxy", HaproxyPage::render),
             Map.entry("access", AccessPage::render),
@@ -59,7 +60,7 @@ public final class PageRenderer {
     private static final Duration PROMETHEUS_TIME_LIMIT = Duration.ofSeconds(5);
 
     /** These are too expensive to be repeated for every change. */
-    public static final Set<String> NOT_STREAMED = Set.of("search", "undo", "doctor", "bundle");
+    public static final Set<String> NOT_STREAMED = Set.of("search", "undo", "times", "doctor", "bundle");
 
     private interface Page {
         JsonObjectBuilder render(PageRequest request) throws InterruptedException;

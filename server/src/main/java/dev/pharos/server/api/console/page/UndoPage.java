@@ -1,23 +1,28 @@
 package dev.pharos.server.api.console.page;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.wire.internal.UndoPlan;
 import dev.pharos.wire.internal.UndoPlan.Step;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.proto.pharospb.RevisionTime;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Set;
 
 /**
- * What it takes to bring a folder back to a moment. The browser writes it as one transaction, with its user's rights.
+ * The plan that resets a prefix to a moment or, with {@code only=true}, reverts the revision of that moment. The
+ * browser writes it as one transaction, with its user's permissions.
  */
 final class UndoPage {
     private static final int MAX_KEYS = 5000;
     private static final int MAX_READ_BYTES = 4 << 20;
     private static final int MAX_STEPS = 500;
+    private static final int MAX_PERIODS = 10_000;
 
     /** What servers accept in one transaction by default. */
     private static final int MAX_WRITES = 128;
@@ -25,24 +30,11 @@ final class UndoPage {
     private UndoPage() {}
 
     static JsonObjectBuilder render(PageRequest request) {
-        KeyRange range = KeyRange.prefix(request.key("prefix"));
-        KeyReader past = request.keys();
-        Optional<UndoPlan.State> then = read(request, past, range);
-        Optional<UndoPlan.State> now = read(request, past.at(past.newestRevision()), range);
-        JsonObjectBuilder tooLarge = new JsonObjectBuilder().with("isTooLarge", true);
-        if (then.isEmpty() || now.isEmpty()) {
-            return tooLarge;
-        }
-        AtomicBoolean isCutOff = new AtomicBoolean();
-        UndoPlan.Past lookup = revision -> {
-            Optional<UndoPlan.State> state =
-                    isCutOff.get() ? Optional.empty() : read(request, past.at(revision), range);
-            isCutOff.set(state.isEmpty());
-            return state.map(UndoPlan.State::pairs);
-        };
         List<Step> steps = new ArrayList<>();
-        new UndoPlan(then.get(), now.get(), lookup, UndoPlan.Scope.GUESSED, 0).forEach(steps::add);
-        if (isCutOff.get()
+        Optional<UndoPlan> plan = plan(request, KeyRange.prefix(request.key("prefix")));
+        plan.ifPresent(known -> known.forEach(steps::add));
+        JsonObjectBuilder tooLarge = new JsonObjectBuilder().with("isTooLarge", true);
+        if (plan.isEmpty()
                 || steps.size() > MAX_STEPS
                 || steps.stream().filter(step -> step.action().writes()).count() > MAX_WRITES) {
             return tooLarge;
@@ -52,8 +44,61 @@ final class UndoPage {
         return request.isFull() ? tooLarge : new JsonObjectBuilder().with("steps", rows);
     }
 
-    /** Returns nothing if there is too much, or the time is up. */
-    private static Optional<UndoPlan.State> read(PageRequest request, KeyReader keys, KeyRange range) {
+    /** Returns the times of the revisions after one. Each period has its last revision and, if it is known, its end. */
+    static JsonObjectBuilder renderTimes(PageRequest request) {
+        List<RevisionTime> periods = request.sources()
+                .cluster()
+                .timeline()
+                .between(request.number("after").orElse(0), request.keys().revision(), System.currentTimeMillis());
+        return new JsonObjectBuilder()
+                .with(
+                        "periods",
+                        periods.stream()
+                                .limit(MAX_PERIODS)
+                                .map(period -> {
+                                    request.hold(200);
+                                    return new JsonObjectBuilder()
+                                            .with("revision", period.getRevision())
+                                            .with(
+                                                    "time",
+                                                    Optional.of(period.getMillis())
+                                                            .filter(end -> period.getAwaySinceMillis() == 0));
+                                })
+                                .toList());
+    }
+
+    /** Returns nothing if there is too much to read, or the time is up. */
+    private static Optional<UndoPlan> plan(PageRequest request, KeyRange range) {
+        KeyReader past = request.keys();
+        KeyReader present = past.at(past.newestRevision());
+        Set<ByteString> writtenLater = new HashSet<>();
+        Optional<Bytes> stop = past.walk(range, entry -> {
+            if (past.isChangedLater(entry)) {
+                writtenLater.add(entry.key().toByteString());
+            }
+            return writtenLater.size() <= MAX_KEYS
+                    && request.tryHold(entry.key().length());
+        });
+        Optional<List<KeyValue>> then = read(request, past, range);
+        Optional<List<KeyValue>> now = read(request, present, range);
+        if (stop.isPresent() || then.isEmpty() || now.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!request.text("only").equals("true")) {
+            return Optional.of(new UndoPlan(then.get(), now.get(), UndoPlan.Change.everything(writtenLater)));
+        }
+        if (past.revision() <= Math.max(1, past.compactRevision())) {
+            throw new PageException(410, "the values before revision " + past.revision() + " have been compacted");
+        }
+        return read(request, past.at(past.revision() - 1), range)
+                .map(before -> new UndoPlan(
+                        before,
+                        now.get(),
+                        new UndoPlan.Change(
+                                UndoPlan.differences(before, then.get())::contains, writtenLater::contains, Set.of())));
+    }
+
+    private static Optional<List<KeyValue>> read(PageRequest request, KeyReader keys, KeyRange range) {
         List<KeyValue> pairs = new ArrayList<>();
         long[] bytes = {0};
         Optional<Bytes> stop = keys.walk(range, entry -> {
@@ -63,10 +108,7 @@ final class UndoPage {
             });
             return pairs.size() <= MAX_KEYS && bytes[0] <= MAX_READ_BYTES;
         });
-        boolean isKept = keys.revision() == request.keys().revision() || keys.revision() == keys.newestRevision();
-        return stop.isPresent() || (isKept && !request.tryHold(2 * bytes[0]))
-                ? Optional.empty()
-                : Optional.of(new UndoPlan.State(pairs, keys.revision()));
+        return stop.isPresent() || !request.tryHold(2 * bytes[0]) ? Optional.empty() : Optional.of(pairs);
     }
 
     private static JsonObjectBuilder describe(Step step, PageRequest request) {
@@ -76,7 +118,7 @@ final class UndoPage {
                 .with("modRevision", step.now().getModRevision())
                 .with(
                         "value",
-                        Optional.of(step.then().getValue())
+                        Optional.of(step.before().getValue())
                                 .filter(value -> step.action().writes())
                                 .map(value ->
                                         request.counted(Base64.getEncoder().encodeToString(value.toByteArray()))));

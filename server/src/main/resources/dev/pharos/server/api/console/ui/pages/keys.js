@@ -59,18 +59,21 @@ function Level({ data, params, status }) {
 }
 
 /** The server decides what an undo changes, by the same rules as `pharos undo`. It is one transaction, or none. */
-async function askToUndo(prefix, revision) {
-  const title = t('Undo the changes of {folder} after revision {revision}', { folder: showKey(prefix) || t('All keys'), revision: `${revision}` });
-  const { steps = [], isTooLarge, error } = await load('undo', { prefix, revision }).catch(failure => ({ error: failure.message }));
+async function askToUndo(prefix, revision, only) {
+  const details = { folder: showKey(prefix) || t('All keys'), revision: `${revision}` };
+  const title = only ? t('Undo revision {revision} in {folder}', details) : t('Reset {folder} to revision {revision}', details);
+  const { steps = [], isTooLarge, error } = await load('undo', { prefix, revision, only }).catch(failure => ({ error: failure.message }));
   const labels = {
     RESTORE: t('is created again'),
     REVERT: t('gets its old value'),
-    LEAVE_LATER: t('stays: it was written later'),
-    LEAVE_NEW: t('stays: it is new'),
-    LEAVE_LEASED: t('stays: it has a lease'),
+    DELETE: t('is deleted'),
+    STAYS_DELETED: t('stays deleted: it was created later'),
+    CONFLICT: t('is not restored: it was changed again'),
+    LEASED: t('is not restored: it has a lease'),
   };
   const writes = steps.filter(step => step.value !== undefined);
-  const command = `pharos undo --prefix '${showKey(prefix).replaceAll("'", "'\\''")}' --to ${revision}`;
+  const write = ({ action, key, value }) => (action === 'DELETE' ? { request_delete_range: { key: gatewayKey(key) } } : { request_put: { key: gatewayKey(key), value } });
+  const command = `pharos undo --prefix '${showKey(prefix).replaceAll("'", "'\\''")}' ${only ? '--revision' : '--to'} ${revision}`;
   const reason = error ?? (isTooLarge ? t('That is too much for one transaction. This command does it in steps:') : t('There is nothing to write back.'));
   confirmChange({
     title,
@@ -85,7 +88,7 @@ async function askToUndo(prefix, revision) {
       if (!writes.length) throw new Error(reason);
       const { succeeded } = await call('kv/txn', {
         compare: writes.map(step => ({ key: gatewayKey(step.key), target: 'MOD', mod_revision: step.modRevision })),
-        success: writes.map(step => ({ request_put: { key: gatewayKey(step.key), value: step.value } })),
+        success: writes.map(write),
       });
       if (!succeeded) throw new Error(t('A key has changed in the meantime, so nothing was written. Open this again.'));
     },
@@ -100,7 +103,8 @@ export function KeysPage({ data, params, status, canChange, canUndo }) {
         <div class="actions">
           <span class="muted">${t('{count} in all', { count: formatNumber(data.count) })}</span>
           ${canChange && html`<button onClick=${() => askToCreate(params.prefix ?? '')}>${t('New key')}</button>`}
-          ${canUndo && data.past && html`<button onClick=${() => askToUndo(params.prefix ?? '', data.past.revision)}>${t('Undo later changes')}</button>`}
+          ${canUndo && data.past && html`<button onClick=${() => askToUndo(params.prefix ?? '', data.past.revision, true)}>${t('Undo this revision')}</button>
+            <button onClick=${() => askToUndo(params.prefix ?? '', data.past.revision, false)}>${t('Reset to this revision')}</button>`}
         </div>
       </div>
       <div class="key-search">
