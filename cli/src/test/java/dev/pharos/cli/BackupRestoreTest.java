@@ -10,6 +10,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.Credentials;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
+import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code pharos backup}, {@code restore} and {@code cluster recover --data-dir}, with servers on what they build. */
 @Timeout(120)
@@ -261,7 +264,7 @@ final class BackupRestoreTest {
     void a_time_before_a_large_import_has_none_of_it() throws Exception {
         backUp("");
         put("early", "");
-        Await.until(() -> cluster.run("undo --prefix early --to 1ms").out().contains("are as they were"));
+        Await.until(() -> cluster.run("undo --prefix early --to 1ms").out().contains("already have"));
         Instant time = Instant.now();
         Await.until(() -> Instant.now().isAfter(time.plusMillis(2)));
         // Without the 4 MiB, the file would go on with the next page.
@@ -342,6 +345,47 @@ final class BackupRestoreTest {
             Client writer = other.connect("", 1);
             IntStream.range(0, 9).forEach(number -> writer.kv().put("c", ""));
             assertThat(other.run("backup --once --to " + backup).err()).contains("has the backup of another cluster");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "a key", "a user"})
+    void a_recovery_uses_the_backup_if_it_has_writes_that_the_survivor_lacks(String onlyInBackup) throws Exception {
+        try (OperatedCluster three = new OperatedCluster(folder.resolve("three"), 3)) {
+            String from = " --from " + folder.resolve("of-three");
+            Kv kv = three.connect("", 1).kv();
+            String backUp = "backup --once --to " + folder.resolve("of-three");
+            three.succeed(backUp);
+            kv.put("a", "1");
+            three.succeed(backUp);
+            if (!onlyInBackup.equals("a key")) {
+                kv.put("b", "1");
+            }
+            three.member(1).stop();
+            if (!onlyInBackup.equals("nothing")) {
+                Client majority = three.connect("", 2);
+                majority.kv().withTimeout(Duration.ofMinutes(1)).get("a");
+                if (onlyInBackup.equals("a key")) {
+                    majority.kv().put("b", "1");
+                } else {
+                    three.succeed("services grant shop --no-password");
+                }
+                three.succeed(backUp);
+            }
+            three.member(2).stop();
+            three.member(3).stop();
+            cluster.succeed("backup --once --to " + backup);
+            String recover = "cluster recover --yes --lease-wait 0s --data-dir "
+                    + three.member(1).dataDir();
+
+            assertThat(three.run(recover + " --from " + backup).err()).contains("backup of this cluster");
+            assertThat(three.succeed(recover + from))
+                    .contains(
+                            onlyInBackup.equals("nothing") ? "its data is used" : "the backup is used",
+                            "after revision 3 may be missing");
+
+            three.member(1).start();
+            assertThat(three.connect("", 1).kv().get(Get.prefix("")).count()).isEqualTo(2);
         }
     }
 

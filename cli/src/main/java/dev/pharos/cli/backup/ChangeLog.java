@@ -71,6 +71,10 @@ final class ChangeLog implements AutoCloseable {
         return next.revision() - 1;
     }
 
+    long accountsVersion() {
+        return accountsVersion;
+    }
+
     Map<Long, Long> leaseTtls() {
         return leaseTtls;
     }

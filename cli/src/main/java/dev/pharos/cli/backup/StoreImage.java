@@ -34,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
@@ -86,6 +87,32 @@ public record StoreImage(SnapshotFile snapshot, ChangeLog changes, long revision
         json.addProperty("revision", revision);
         time.ifPresent(known -> json.addProperty("time", known.toString()));
         return json;
+    }
+
+    /**
+     * Returns whether this image has all the changes of another one of the same cluster, whose changes are all
+     * committed. A higher revision does not prove that, because a member's log may end with writes that a later leader
+     * replaced.
+     */
+    public boolean includes(StoreImage committed) {
+        return revision >= committed.revision
+                && changes.accountsVersion() >= committed.changes.accountsVersion()
+                && (snapshot.oldestRevision() >= committed.revision
+                        || committed.snapshot.oldestRevision() >= committed.revision
+                        || changesAt(committed.revision).equals(committed.changesAt(committed.revision)));
+    }
+
+    private List<Bytes> changesAt(long wanted) {
+        List<Bytes> pairs = new ArrayList<>();
+        try (BoltDatabase db = BoltDatabase.open(snapshot.path());
+                Records row = new Records(db)) {
+            while (row.next()) {
+                if (ByteBuffer.wrap(row.key).getLong() == wanted) {
+                    pairs.add(Bytes.copyOf(row.value));
+                }
+            }
+        }
+        return pairs;
     }
 
     /** Returns the pairs of a range, in the order of their keys. They must fit into the heap. */

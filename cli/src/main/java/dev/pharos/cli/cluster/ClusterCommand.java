@@ -190,6 +190,8 @@ public final class ClusterCommand implements Command {
                                         "",
                                         "recover the stopped member in this directory, in place of DIR"),
                                 Flag.string("wal-dir", "", "that member's --wal-dir, if it has one"),
+                                Flag.string("from", "", "a continuous backup, which is used if it has more writes"),
+                                BackupCommands.KEY_FILE,
                                 NewCluster.LEASE_WAIT,
                                 Confirmation.DRY_RUN,
                                 Confirmation.YES),
@@ -240,7 +242,7 @@ public final class ClusterCommand implements Command {
         }
     }
 
-    private static void recoverInPlace(RunningCommand command) {
+    private static void recoverInPlace(RunningCommand command) throws InterruptedException {
         if (!command.positional().isEmpty() || CommonFlags.isJsonOutput(command.arguments())) {
             throw ExitException.badArguments("--data-dir takes neither names of members nor -o json");
         }

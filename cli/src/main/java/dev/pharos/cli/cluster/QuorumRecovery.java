@@ -1,5 +1,6 @@
 package dev.pharos.cli.cluster;
 
+import dev.pharos.cli.backup.BackupReader;
 import dev.pharos.cli.backup.Moment;
 import dev.pharos.cli.backup.NewCluster;
 import dev.pharos.cli.backup.StoreImage;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -52,6 +54,9 @@ final class QuorumRecovery {
     private final Consumer<String> out;
     private final Map<String, StoppedMember> readable = new LinkedHashMap<>();
 
+    /** The backup of {@code --from}, if it has writes that all readable members lack. */
+    private Optional<StoreImage> newerBackup = Optional.empty();
+
     QuorumRecovery(RunningCommand command, WorkFolder work, Consumer<String> out) {
         this.command = command;
         this.work = work;
@@ -59,7 +64,7 @@ final class QuorumRecovery {
     }
 
     /** Shows what each of these members has, by their names, and returns the one to go on with. */
-    StoppedMember compare(Map<String, DataDir> candidates) {
+    StoppedMember compare(Map<String, DataDir> candidates) throws IOException, InterruptedException {
         AlignedColumns table =
                 AlignedColumns.withHead("MEMBER", "TERM", "LAST ENTRY", "REVISION", "LAST CHANGE OF A KEY", "DATA");
         candidates.forEach((name, dir) -> {
@@ -98,7 +103,8 @@ final class QuorumRecovery {
                 .orElse("unknown");
     }
 
-    private void explainLoss(String name, StoppedMember best, Collection<StoppedMember> compared) {
+    private void explainLoss(String name, StoppedMember best, Collection<StoppedMember> compared)
+            throws IOException, InterruptedException {
         List<ClusterMember> voters = best.cluster().sorted().stream()
                 .filter(member -> !member.isLearner())
                 .toList();
@@ -108,36 +114,65 @@ final class QuorumRecovery {
                 .map(voter -> voter.hasStarted() ? voter.name() : voter.hexId())
                 .toList();
         out.accept("Of these, " + name + " has the most complete log.");
+        Optional<String> backup = command.arguments().optionalString("from");
+        if (backup.isPresent()) {
+            compareWithBackup(name, best, backup.get());
+        }
         if (2 * unseen.size() < voters.size()) {
             out.accept("A majority still has its data, so no acknowledged write is lost. If you start those members"
                     + " instead, locks and watches go on, too.");
         } else {
             out.accept("What only " + String.join(", ", unseen)
-                    + " had is lost, even if it was acknowledged: any write after revision " + best.revision()
-                    + " may be missing. If a backup has a later one, restore that instead.");
+                    + " had is lost, even if it was acknowledged: any write after revision "
+                    + newerBackup.map(StoreImage::revision).orElse(best.revision()) + " may be missing."
+                    + (backup.isPresent()
+                            ? ""
+                            : " A continuous backup often has more of them. If you have one, add --from BACKUP."));
         }
+    }
+
+    private void compareWithBackup(String name, StoppedMember best, String place)
+            throws IOException, InterruptedException {
+        if (!BackupReader.clusterOf(command, place, work)
+                .equals(Optional.of(best.log().identity().clusterId()))) {
+            throw new IllegalStateException(
+                    "--from does not name a continuous backup of this cluster. A recovery makes a new cluster,"
+                            + " so if you have already recovered,"
+                            + " use an older backup with pharos cluster restore instead");
+        }
+        StoreImage backup = BackupReader.read(command, place, new Moment.Latest(), work);
+        newerBackup = Optional.of(backup).filter(Predicate.not(imageOf(best)::includes));
+        out.accept("The backup ends with " + backup
+                + (newerBackup.isEmpty()
+                        ? ". " + name + " has all of that, so its data is used."
+                        : ", and has writes that " + name + " lacks, so the backup is used."
+                                + " It has the keys of the v2 API only as of its last snapshot."));
+    }
+
+    private StoreImage imageOf(StoppedMember member) throws IOException {
+        Path database = work.newPath();
+        try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(database))) {
+            member.writeBackup(file);
+        }
+        return StoreImage.of(database, new Moment.Latest(), work);
     }
 
     /** Writes the database of the new cluster. */
     NewCluster rebuild(StoppedMember survivor) throws IOException {
         readable.forEach((name, member) -> {
             if (!member.log().last().equals(member.dir().readLog().last())) {
-                throw new IllegalStateException(
-                        name + " has written since the comparison; nothing was changed, so run this again");
+                throw new IllegalStateException(name + " has written since the comparison. The members are stopped"
+                        + " and their data is unchanged, so run this again");
             }
         });
-        Path backup = work.newPath();
-        try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(backup))) {
-            survivor.writeBackup(file);
-        }
-        StoreImage image = StoreImage.of(backup, new Moment.Latest(), work);
+        StoreImage image = newerBackup.isPresent() ? newerBackup.get() : imageOf(survivor);
         NewCluster cluster = NewCluster.of(image, command, work);
         out.accept("Recovered " + cluster.keys() + " keys, as they were at " + image + ".");
         return cluster;
     }
 
     /** Recovers the member of one machine in its data directory. The others join it afterwards. */
-    void recoverInPlace(DataDir dir) throws IOException {
+    void recoverInPlace(DataDir dir) throws IOException, InterruptedException {
         if (dir.isBeingReplaced() || dir.inspect() instanceof DataDirContent.RestoredFromBackup) {
             out.accept(dir.root() + " is recovered already. Start this member as before.");
             return;
@@ -154,7 +189,8 @@ final class QuorumRecovery {
                 return;
             }
             ClusterMember self = requireOnlyOne(survivor);
-            Confirmation.require(command, "Are the other members lost for ever, and shall this one go on alone?");
+            Confirmation.require(
+                    command, "This discards the other members permanently. Continue as a single-member cluster?");
             NewCluster cluster = rebuild(survivor);
             String entry =
                     self.peerUrls().stream().map(url -> self.name() + "=" + url).collect(Collectors.joining(","));
