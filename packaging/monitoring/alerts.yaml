@@ -84,6 +84,24 @@ groups:
             Stop what else uses the disk. If this member leads, let another one lead. For the command, run: pharos
             doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdiskslow
+      - alert: PharosDiskFilling
+        expr: |
+          pharos_disk_free_bytes < clamp_max(pharos_disk_size_bytes / 4, 2^30)
+          or (predict_linear(pharos_disk_free_bytes[30m], 4 * 3600) < 0
+            and pharos_disk_free_bytes < pharos_disk_size_bytes / 2)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is nearly full, or will be full within four hours"
+          description: "A member stops when its disk is full. Find out what fills the disk, and free some space."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdiskfilling
+      - alert: PharosDiskNearlyFull
+        expr: pharos_disk_free_bytes < clamp_max(pharos_disk_size_bytes / 10, 2^28)
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has only {{ $value | humanize1024 }}B left"
+          description: "The member will stop at one of its next writes. Free some space now."
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosdisknearlyfull
       - alert: PharosNetworkSlow
         expr: |
           rate(etcd_network_peer_round_trip_time_seconds_sum[1m])
@@ -156,7 +174,9 @@ groups:
           and on (job) pharos_build_info
         labels: {severity: critical}
         annotations:
-          summary: "The store is full: nothing can register or take a lock"
+          summary: >-
+            The store is full: nothing can register or take a lock.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1h'}))" $labels.job | query }}Most bytes of the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
             Stop the client that filled it, delete keys, and compact. For the client and the commands, run: pharos
             doctor
@@ -168,7 +188,9 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The store has reached {{ $value | humanizePercentage }} of its quota"
+          summary: >-
+            The store has reached {{ $value | humanizePercentage }} of its quota.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1h'}))" $labels.job | query }}Most bytes of the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
             Limit the client that fills it, delete keys, and compact. For the client and the commands, run: pharos
             doctor
@@ -181,7 +203,9 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "A client writes {{ $value | humanizePercentage }} of the quota in an hour"
+          summary: >-
+            A client writes {{ $value | humanizePercentage }} of the quota in an hour.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='bytes_written_1m'}))" $labels.job | query }}Most bytes come from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
             The store will be full before its history may be compacted. For the client and its quota, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosstorefilling
@@ -190,7 +214,9 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "Keys and leases take {{ $value | humanizePercentage }} of their memory"
+          summary: >-
+            Keys and leases take {{ $value | humanizePercentage }} of their memory.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1h'}))" $labels.job | query }}Most writes of the last hour came from {{ . | first | label "tenant" }}.{{ end }}
           description: >-
             Delete keys and compact, or raise PHAROS_HEAP. For who has them, run: pharos top --once --sort keys
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosmemorynearlyfull
@@ -199,7 +225,9 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Calls are refused because of a quota, or for lack of space"
+          summary: >-
+            Calls are refused because of a quota, or for lack of space.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='refused_1m'}))" $labels.job | query }}Most of the calls come from {{ . | first | label "tenant" }}.{{ end }}
           description: "Mend the client, or give it more. Run: pharos top --once --sort refused"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
       - alert: PharosLeasesLeak
@@ -209,7 +237,9 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} leases have no keys"
+          summary: >-
+            {{ $value }} leases have no keys.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='leases_without_keys'}))" $labels.job | query }}Most of them belong to {{ . | first | label "tenant" }}.{{ end }}
           description: >-
             A client probably grants leases and never revokes them. For the client and its quota, run: pharos doctor
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosleasesleak
@@ -221,19 +251,31 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} sends {{ $value | humanize }} events a second, for few writes"
+          summary: >-
+            {{ $labels.instance }} sends {{ $value | humanize }} events a second, for few writes.
+            {{ with printf "topk(1, sum by (tenant) (pharos_top_tenants{job=%q,measure='writes_1m'}))" $labels.job | query }}Most writes come from {{ . | first | label "tenant" }}.{{ end }}
           description: "Many clients watch a key that changes often. For the key and its quota, run: pharos doctor"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoshotkey
   - name: pharos-registry
     rules:
       - alert: PharosServiceUnavailable
-        expr: max by (job, folder, service) (pharos_registry_available_instances) == 0
+        expr: max by (job, folder, service) (pharos_registry_reachable_instances) == 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No instance of {{ $labels.service }} takes calls"
+          summary: "No instance of {{ $labels.service }} takes calls, in any site"
           description: "They have all left, fail their checks, or are drained. Run: pharos services list SERVICE"
           runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceunavailable
+      - alert: PharosServiceInOtherSite
+        expr: |
+          max by (job, folder, service) (pharos_registry_available_instances) == 0
+          and max by (job, folder, service) (pharos_registry_reachable_instances) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Only another site serves {{ $labels.service }}"
+          description: "No instance in this site takes calls, so callers have failed over. Run: pharos sites list"
+          runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharosserviceinothersite
       - alert: PharosInstancesExpire
         expr: max by (job, folder, service) (increase(pharos_registry_expiries_total[10m])) > 5
         labels: {severity: warning}

@@ -116,6 +116,19 @@ tests:
     input_series:
       - {series: 'pharos_refusals_total{job="p",instance="a"}', values: 0x3 5x6 6+1x20}
       - {series: 'pharos_build_info{job="p",instance="a"}', values: 1x31}
+      - {series: 'pharos_top_tenants{job="p",instance="a",measure="refused_1m",tenant="user shop"}', values: 3x31}
+      - {series: 'pharos_top_tenants{job="p",instance="a",measure="refused_1m",tenant="user jobs"}', values: 2x31}
+      - {series: 'pharos_top_tenants{job="p",instance="b",measure="refused_1m",tenant="user jobs"}', values: 2x31}
+      - {series: 'pharos_top_tenants{job="q",instance="c",measure="refused_1m",tenant="user other"}', values: 9x31}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: PharosCallsRefused
+        exp_alerts:
+          - exp_labels: {job: p, severity: warning}
+            exp_annotations:
+              summary: Calls are refused because of a quota, or for lack of space. Most of the calls come from user jobs.
+              description: "Mend the client, or give it more. Run: pharos top --once --sort refused"
+              runbook_url: file:///opt/pharos/docs/operate/monitoring.md#pharoscallsrefused
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosCallsRefused"}', value: 1}]}
@@ -137,6 +150,7 @@ tests:
   - interval: 30s
     input_series:
       - {series: 'pharos_registry_available_instances{job="p",instance="a",service="s"}', values: 2x4 0 2x4 0x20}
+      - {series: 'pharos_registry_reachable_instances{job="p",instance="a",service="s"}', values: 2x4 0 2x4 0x20}
     promql_expr_test:
       - {expr: *fired, eval_time: 4m30s, exp_samples: []}
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosServiceUnavailable"}', value: 1}]}
@@ -193,3 +207,25 @@ tests:
     promql_expr_test:
       - {expr: *fired, eval_time: 10m, exp_samples: []}
       - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosBackupBehind"}', value: 1}]}
+  - interval: 30s
+    input_series:
+      - {series: 'pharos_registry_available_instances{job="p",instance="a",service="s"}', values: 2x4 0 2x4 0x20}
+      - {series: 'pharos_registry_reachable_instances{job="p",instance="a",service="s"}', values: 3x4 1 3x4 1x20}
+      - {series: 'pharos_registry_reachable_instances{job="p",instance="a",service="always-remote"}', values: 1x31}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 4m30s, exp_samples: []}
+      - {expr: *fired, eval_time: 15m, exp_samples: [{labels: '{alertname="PharosServiceInOtherSite"}', value: 1}]}
+  - interval: 30s
+    input_series:
+      - {series: 'pharos_disk_size_bytes{job="p",instance="a"}', values: 1e11x200}
+      - {series: 'pharos_disk_free_bytes{job="p",instance="a"}', values: 4e10-1e6x80 39900000000-2e8x119}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 40m, exp_samples: []}
+      - {expr: *fired, eval_time: 80m, exp_samples: [{labels: '{alertname="PharosDiskFilling"}', value: 1}]}
+  - interval: 30s
+    input_series:
+      - {series: 'pharos_disk_size_bytes{job="p",instance="a"}', values: 2e8x31}
+      - {series: 'pharos_disk_free_bytes{job="p",instance="a"}', values: 6e7x10 2e6x20}
+    promql_expr_test:
+      - {expr: *fired, eval_time: 5m, exp_samples: []}
+      - {expr: *fired, eval_time: 6m, exp_samples: [{labels: '{alertname="PharosDiskNearlyFull"}', value: 1}]}

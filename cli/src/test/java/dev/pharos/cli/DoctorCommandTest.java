@@ -2,16 +2,26 @@ package dev.pharos.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Kv;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.wire.registry.SiteKeys;
+import dev.pharos.wire.registry.SiteLink;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -43,7 +53,71 @@ final class DoctorCommandTest {
 
             site.member(1).stop();
             assertThat(site.run("doctor --command-timeout 1ms").out()).contains("No member answers", "refused");
+
+            Thread survivor = new Thread(
+                    () -> assertThatCode(() -> site.member(1).start()).doesNotThrowAnyException());
+            survivor.start();
+            Await.until(() -> site.run("doctor --command-timeout 100ms")
+                    .out()
+                    .contains("Member m0 is running, and waits for m1 and m2"));
+            site.member(2).start();
+            survivor.join();
+            Await.until(() -> site.problems().containsKey("quorum-at-risk"));
         }
+    }
+
+    @Test
+    void a_service_is_critical_only_if_no_site_serves_it() throws Exception {
+        try (OperatedCluster site = new OperatedCluster(folder, 1)) {
+            Kv kv = site.connect("", 1).kv();
+            String instance = "{host:'10.0.0.1',ports:{http:80}}";
+            kv.put("discovery/orders/settings", "{failover:far}");
+            kv.put("sites/far/discovery/orders/settings", "{export:'true'}");
+            kv.put("sites/far/discovery/orders/instances/x", instance);
+            SiteKeys far = new SiteKeys("far");
+            var confirmed = Optional.of(new SiteLink.Confirmation(Instant.now(), 1, Duration.ZERO));
+            String report = new SiteLink.Report("box", "", Duration.ZERO, confirmed, "", "").encode();
+            kv.put(far.reportKey("discovery/"), report);
+            kv.put(far.freshKey("discovery/"), "");
+            assertThat(site.problems()).isEmpty();
+
+            kv.put("discovery/orders/instances/a", instance);
+            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 2");
+            kv.delete("discovery/orders/instances/a");
+            assertThat(site.run("doctor").out())
+                    .startsWith("WARNING   Only another site serves orders: far\n")
+                    .endsWith("1 problem.\n");
+            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 1");
+
+            kv.put("discovery/orders/settings", "{failover:far,site-drained:'true'}");
+            kv.put("discovery/orders/instances/a", instance);
+            assertThat(site.problems()).isEmpty();
+            kv.delete(Delete.prefix(far.linkPrefix()));
+            kv.delete("sites/far/discovery/orders/instances/x");
+            kv.put(far.reportKey("discovery/"), report);
+            kv.put(far.freshKey("discovery/"), "");
+            assertThat(site.problems()).containsOnlyKeys("drained-site-serves");
+            assertThat(site.succeed("sites list")).doesNotContain("is it exported");
+
+            kv.delete("discovery/orders/instances/a");
+            assertThat(site.run("doctor").out())
+                    .startsWith("CRITICAL  No site has an instance of orders")
+                    .endsWith("1 problem.\n");
+            awaitMetric(site, "pharos_registry_reachable_instances{folder=\"discovery\",service=\"orders\"} 0");
+            awaitMetric(site, "pharos_top_tenants{measure=\"writes_1m\",tenant=\"address 127.0.0.1\"}");
+            awaitMetric(site, "pharos_disk_free_bytes ");
+            site.succeed("backup --once --to " + folder.resolve("backup"));
+            awaitMetric(site, "pharos_backup_restorable_timestamp_seconds 0\n");
+        }
+    }
+
+    private static void awaitMetric(OperatedCluster site, String start) throws Exception {
+        URI url = URI.create("http://" + site.member(1).endpoint().replace("http://", "") + "/metrics");
+        Await.until(() -> {
+            try (InputStream page = url.toURL().openStream()) {
+                return new String(page.readAllBytes(), ISO_8859_1).contains("\n" + start);
+            }
+        });
     }
 
     @Test

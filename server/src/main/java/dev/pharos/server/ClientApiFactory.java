@@ -33,6 +33,7 @@ import dev.pharos.server.network.tls.MemberTls;
 import dev.pharos.server.observation.log.AuditLog;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.observation.metrics.ServerMetrics;
+import dev.pharos.server.observation.usage.TrafficMeter;
 import dev.pharos.server.process.GrpcServiceSet;
 import dev.pharos.server.process.ServiceContext;
 import dev.pharos.server.process.telemetry.SlowRequestLog;
@@ -57,6 +58,10 @@ record ClientApiFactory(
 
     private ServerOptions options() {
         return context.componentOptions().options();
+    }
+
+    TrafficMeter traffic() {
+        return context.traffic();
     }
 
     private MemberMemoryPlan memory() {

@@ -16,6 +16,7 @@ import dev.pharos.kvstore.lease.LeaseReaper;
 import dev.pharos.kvstore.lease.LeaseStore;
 import dev.pharos.kvstore.offline.EtcdTakeover;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.kvstore.proposal.LinearizableReads;
 import dev.pharos.kvstore.proposal.Proposer;
 import dev.pharos.kvstore.proposal.Proposer.ProposerCallbacks;
@@ -63,6 +64,7 @@ import dev.pharos.server.config.resources.ResourceCloser;
 import dev.pharos.server.config.resources.WorkerPools;
 import dev.pharos.server.network.EventLoops;
 import dev.pharos.server.network.GrpcServerConfig;
+import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.MultiplexService;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveLimits;
@@ -201,11 +203,11 @@ public final class KvServer implements AutoCloseable {
 
         this.peerLoops = clientResources.register(EventLoops.start(Math.max(1, PROCESSORS / 4), "peers"));
         this.eventLoops = clientResources.register(EventLoops.start(Math.max(2, PROCESSORS), "clients"));
+        this.clientEndpoints = new ClientEndpoints(componentOptions, eventLoops, connectionLimits, tls.clients(), log);
         PeerNetwork network = resources.register(startPeerNetwork(bootstrap.identity()));
         PeerMembershipSync membership =
                 new PeerMembershipSync(bootstrap, network, metrics.network(), this::onMemberRemoved);
-        PeerHashCollector peerHashes =
-                new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
+        PeerHashCollector peerHashes = createHashCollector(peerClient);
         checkBeforeStart(bootstrap, peerHashes);
         membership.follow(store.replicatedState().cluster().state());
         LeadershipListener leadership = createLeadershipListener();
@@ -218,14 +220,18 @@ public final class KvServer implements AutoCloseable {
         openPeerEndpoints(console.withReports(apis.services().peerApi()), health, network);
         restoreCheck.awaitRestoredPeer();
         network.attach(peerStatistics.measuring(member.node()));
-        joinCluster(peerClient);
+        joinCluster(peerClient, membership);
         followAuthentication();
         startBackgroundTasks(apis, console, membership, peerHashes);
         warmUp.await();
         leaseWait.await(log);
-        this.clientEndpoints = openClientEndpoints(apis, network, console, health, clientResources);
+        openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);
         startPromotion(sources);
+    }
+
+    private PeerHashCollector createHashCollector(PeerClient peerClient) {
+        return new PeerHashCollector(store::replicatedState, peerClient, componentOptions.requestTimeout(), log);
     }
 
     private Authenticator createAuthenticator() {
@@ -419,12 +425,29 @@ public final class KvServer implements AutoCloseable {
     }
 
     /** Returns when the cluster knows this member's name and client URLs, and a cluster version is set. */
-    private void joinCluster(PeerClient peerClient) throws InterruptedException {
+    private void joinCluster(PeerClient peerClient, PeerReachability peers) throws InterruptedException {
         PeerVersionCollector peerVersions = new PeerVersionCollector(member, peerClient);
-        new MemberPublisher(member, peerVersions, options, log).run();
+        publish(new MemberPublisher(member, peerVersions, options, log), peers);
         new ClusterVersionMonitor(member, peerVersions, log, metrics.serverInfo()::clusterVersion).start(pools.timer());
         new DowngradeMonitor(member, peerVersions, log)
                 .start(pools.timer(), options.diagnostics().downgradeCheckInterval());
+    }
+
+    /** After the first failed attempt, the client port tells operators that this member runs, and what it waits for. */
+    private void publish(MemberPublisher publisher, PeerReachability peers) throws InterruptedException {
+        if (publisher.tryPublish()) {
+            return;
+        }
+        ListenerGroup notice = clientEndpoints.openNotice(() -> publisher.describeWait(peers));
+        try {
+            boolean isPublished = false;
+            while (!isPublished) {
+                isPublished = publisher.tryPublish();
+            }
+        } finally {
+            notice.shutdown();
+            notice.shutdownNow();
+        }
     }
 
     /** Starts the care of the store, and prepares the leadership transfer before a stop. */
@@ -436,14 +459,14 @@ public final class KvServer implements AutoCloseable {
         apis.startMaintenance(console.monitor());
     }
 
-    private ClientEndpoints openClientEndpoints(
+    private void openClientEndpoints(
             ClientApiFactory apis,
             PeerNetwork network,
             WebConsole console,
             MemberHealthAdapter health,
             ResourceCloser clientResources) {
         MetricsBindings.bind(metrics, member, componentOptions);
-        observers.registry().start(member);
+        observers.registry().start(member, apis.traffic());
         GrpcServiceSet services = apis.services();
         V2Api v2 = resources.register(apis.createV2(network, peerStatistics));
         GrpcServerConfig grpc = apis.createGrpc(observers.waiting().hub(), console, accounts, log);
@@ -455,9 +478,7 @@ public final class KvServer implements AutoCloseable {
         HttpServices http = new HttpServices(monitoring, jsonMemory, authenticator::namesUser, v2, console);
         MultiplexService multiplexer =
                 new MultiplexService(grpc, componentOptions.memory().multiplexedCalls());
-        ClientEndpoints endpoints = new ClientEndpoints(
-                        componentOptions, eventLoops, connectionLimits, tls.clients(), log)
-                .open(multiplexer.allServices(), inProcessServer, http);
+        ClientEndpoints endpoints = clientEndpoints.open(multiplexer.allServices(), inProcessServer, http);
         clientResources.register(endpoints::close);
         componentOptions.memory().budget().parts().forEach(metrics.serverInfo()::memoryPart);
         resources.register(() -> endpoints.drain(() -> {
@@ -466,7 +487,6 @@ public final class KvServer implements AutoCloseable {
             v2.endWatches();
             console.endStreams();
         }));
-        return endpoints;
     }
 
     /** The port of the first client URL. */

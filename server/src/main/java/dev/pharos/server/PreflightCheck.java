@@ -1,7 +1,9 @@
 package dev.pharos.server;
 
+import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.UnusableDataDirException;
+import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.server.config.MemberUrls;
 import dev.pharos.server.config.SecuritySetupException;
 import dev.pharos.server.config.ServerOptions;
@@ -83,7 +85,13 @@ record PreflightCheck(ServerOptions options, ServerLog log) {
         if (failure instanceof ListenException) {
             return "cannot listen on an address";
         }
-        return failure instanceof UnusableDataDirException ? "the data directory cannot be used" : "discovery failed";
+        if (failure instanceof UnusableDataDirException
+                || failure instanceof BackendException
+                || failure instanceof StorageException) {
+            return "the data directory cannot be used";
+        }
+        // etcd has this message for all other failures.
+        return "discovery failed";
     }
 
     private static String commandForAnotherServer() {

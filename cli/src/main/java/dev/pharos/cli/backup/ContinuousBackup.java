@@ -11,6 +11,7 @@ import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.cli.text.EtcdNumberFormat;
 import dev.pharos.client.internal.channel.RpcRequest;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.proto.etcdserverpb.StatusRequest;
 import dev.pharos.wire.proto.pharospb.BackupPosition;
 import dev.pharos.wire.proto.pharospb.BackupsGrpc;
@@ -91,6 +92,8 @@ final class ContinuousBackup implements AutoCloseable {
     private @Nullable Piece predecessor;
 
     private Instant predecessorWatchedUntil = Instant.MIN;
+
+    private boolean isContinuous;
     private long pendingBytes;
     private long storedAtNanos = System.nanoTime();
     private long nextSeriesNanos = System.nanoTime();
@@ -124,6 +127,7 @@ final class ContinuousBackup implements AutoCloseable {
 
     /** Goes on until it is told to stop. Only a refusal at the start ends it, since that is usually a wrong flag. */
     void runUntil(Supplier<ShutdownSignals> stop) throws IOException, InterruptedException {
+        isContinuous = true;
         boolean isResumed = false;
         do {
             try {
@@ -145,7 +149,7 @@ final class ContinuousBackup implements AutoCloseable {
             }
         } while (!stop.get().await(POLL_INTERVAL));
         if (!isResumed) {
-            return;
+            throw new IOException("nothing was backed up: " + problem);
         }
         try {
             round();
@@ -165,6 +169,10 @@ final class ContinuousBackup implements AutoCloseable {
     }
 
     private static String describe(Exception failure) {
+        if (failure instanceof CallFailedException call && call.is(EtcdError.USER_EMPTY)) {
+            return "the cluster requires a login that this backup does not have yet."
+                    + " After a restore, that passes by itself; otherwise add --user";
+        }
         return failure instanceof IOException io ? FileErrorText.of(io) : String.valueOf(failure.getMessage());
     }
 
@@ -253,7 +261,11 @@ final class ContinuousBackup implements AutoCloseable {
         }
     }
 
+    /** Returns 0 for a single run, because the alert for a backup that falls behind watches this time. */
     private long restorableMillis() {
+        if (!isContinuous) {
+            return 0;
+        }
         if (pending != null && pendingBytes == 0) {
             return pending.getTo().getMillis();
         }
@@ -386,7 +398,7 @@ final class ContinuousBackup implements AutoCloseable {
             log.accept("the server is etcd, an agent or a proxy, so there are only snapshots, and what is written after"
                     + " the last one would be lost; name only members of Pharos in --endpoints to have all changes");
         }
-        if (stored == null && Instant.now().isAfter(snapshotDue)) {
+        if (stored == null && (!isContinuous || Instant.now().isAfter(snapshotDue))) {
             requireEndOfPause("");
             long startNanos = System.nanoTime();
             long clusterId = RunningCommand.getResponse(cluster.client()

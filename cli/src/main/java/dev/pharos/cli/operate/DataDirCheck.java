@@ -2,6 +2,8 @@ package dev.pharos.cli.operate;
 
 import dev.pharos.cli.operate.Diagnosis.Remedy;
 import dev.pharos.cli.output.ProgressLine;
+import dev.pharos.cli.runtime.ExitException;
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.apply.AppliedStateReader;
 import dev.pharos.kvstore.backend.Backend;
@@ -12,6 +14,7 @@ import dev.pharos.raft.storage.disk.DiskLock;
 import dev.pharos.raft.storage.disk.FileSystemDisk;
 import dev.pharos.raft.storage.disk.StorageException;
 import dev.pharos.raft.storage.recovery.LogContent;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,15 +34,16 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
     void run(ProgressLine progress) {
         Path member = dir.root().resolve("member");
         if (!Files.isDirectory(member) || !Files.isReadable(member)) {
-            throw new IllegalArgumentException(dir.root() + " has no directory \"member\" that this user can read;"
-                    + " give the --data-dir of a member, as the user that runs it");
+            throw ExitException.badArguments(
+                    ByteText.ofUnicode(dir.root() + " has no directory \"member\" that this user can read;"
+                            + " give the --data-dir of a member, as the user that runs it"));
         }
         Backend.loadNativeLibrary();
         DiskLock lock = dir.hasMember() ? lock(member) : () -> {};
         try {
             checkDirectory(member);
             checkContent(progress);
-        } catch (StorageException | BackendException | IllegalStateException damage) {
+        } catch (StorageException | BackendException damage) {
             diagnosis.add(
                     "data-damaged",
                     true,
@@ -118,14 +122,15 @@ record DataDirCheck(DataDir dir, Diagnosis diagnosis) {
     }
 
     private void checkDirectory(Path member) throws IOException {
-        long free = dir.root().toFile().getUsableSpace();
-        if (DataDir.isNearlyFull(free, dir.root().toFile().getTotalSpace())) {
+        File disk = dir.fullestDisk();
+        long free = disk.getUsableSpace();
+        if (DataDir.isNearlyFull(free, disk.getTotalSpace())) {
             diagnosis.add(
                     "disk-nearly-full",
-                    false,
+                    DataDir.isCriticallyFull(free, disk.getTotalSpace()),
                     "The disk has only " + ByteSizes.format(free) + " left",
                     "",
-                    new Remedy("Free some space. A member stops when its disk is full.", "df -h " + dir.root()));
+                    new Remedy("Free some space. A member stops when its disk is full.", "df -h " + disk));
         }
         String permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(member));
         if (!permissions.endsWith("------")) {

@@ -16,11 +16,18 @@ import dev.pharos.cli.runtime.ExitCode;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.ServicesContext;
+import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.Endpoint;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.wire.BuildInfo;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.tls.ClientTls;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.channels.Channels;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -35,11 +42,18 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import javax.net.ssl.HttpsURLConnection;
 
 /** {@code pharos doctor}: what is wrong with a cluster, an agent or a data directory. */
 public final class DoctorCommand implements Command {
     /** Each try waits for a second on the member. */
     private static final int MAX_COMPARISON_TRIES = 180;
+
+    private static final int PROBE_MILLIS = 2000;
+    private static final Remedy START_OTHERS = new Remedy(
+            "A member serves clients only when more than half of the members run and reach each other. Start the"
+                    + " others. If they are lost permanently, see “Lost quorum” in docs/operate/recovery.md.",
+            "systemctl start pharos   # on each machine whose member is down; or: pharos cluster start");
 
     private static final Gson JSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
@@ -120,6 +134,13 @@ public final class DoctorCommand implements Command {
             if (!failure.isTransient() || reasons.contains("--cacert") || reasons.contains("--cert")) {
                 throw failure;
             }
+            List<String> waiting = context.client().endpoints().stream()
+                    .flatMap(endpoint -> askWhyWaiting(endpoint, context).stream())
+                    .toList();
+            if (!waiting.isEmpty()) {
+                waiting.forEach(member -> diagnosis.add("member-waiting", true, member, "", START_OTHERS));
+                return;
+            }
             boolean lacksLeader = reasons.contains(EtcdError.NO_LEADER.message());
             diagnosis.add(
                     lacksLeader ? "no-leader" : "no-answer",
@@ -133,6 +154,40 @@ public final class DoctorCommand implements Command {
         }
     }
 
+    /** A member that has started without a quorum answers only HTTP, with the reason. */
+    private static Optional<String> askWhyWaiting(Endpoint endpoint, ServicesContext context) {
+        if (endpoint.path().isPresent()) {
+            return Optional.empty();
+        }
+        Optional<TlsOptions> tls = context.tls();
+        boolean isSecure =
+                !endpoint.isPlaintext() && (tls.isPresent() || endpoint.text().startsWith("https"));
+        try {
+            var http =
+                    (HttpURLConnection) URI.create((isSecure ? "https://" : "http://") + endpoint.address() + "/health")
+                            .toURL()
+                            .openConnection(Proxy.NO_PROXY);
+            if (http instanceof HttpsURLConnection https && tls.isPresent()) {
+                TlsOptions files = tls.get();
+                https.setSSLSocketFactory(new ClientTls(
+                                files.caCertificates(),
+                                files.certificate(),
+                                files.key(),
+                                files.verification() == TlsOptions.Verification.CHECKED,
+                                files.serverName())
+                        .loadForSockets());
+            }
+            http.setConnectTimeout(PROBE_MILLIS);
+            http.setReadTimeout(PROBE_MILLIS);
+            try (InputStream body = http.getResponseCode() == 503 ? http.getErrorStream() : null) {
+                return Optional.of(body == null ? "" : new String(body.readNBytes(1000), UTF_8).strip())
+                        .filter(text -> text.contains("is running, and waits"));
+            }
+        } catch (IOException silent) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns the last page that it got. That says so if it lacks the comparison of the members' data. */
     private static JsonObject awaitComparison(
             JsonObject first, ConsolePages pages, Map<String, String> parameters, ProgressLine progress)
@@ -143,11 +198,7 @@ public final class DoctorCommand implements Command {
                         && ConsolePages.text(page, "isComparing").equals("true");
                 i++) {
             progress.show("comparing the members' data");
-            try {
-                page = pages.get("doctor", parameters);
-            } catch (CallFailedException failure) {
-                break;
-            }
+            page = pages.get("doctor", parameters);
         }
         return page;
     }

@@ -14,6 +14,7 @@ import dev.pharos.cli.services.registry.ServiceRecord;
 import dev.pharos.cli.text.ByteText;
 import dev.pharos.client.Client;
 import dev.pharos.client.ConnectionFlags;
+import dev.pharos.client.TlsOptions;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.discovery.admin.DiscoveryAdmin;
 import dev.pharos.wire.internal.text.TerminalText;
@@ -58,20 +59,22 @@ public final class ServicesContext implements AutoCloseable {
     private final Client client;
 
     private final Duration timeout;
+    private final ConnectionFlags flags;
 
     private ServicesContext(RunningCommand command, DiscoveryKeys keys) {
         this.command = command;
         this.isJson = CommonFlags.isJsonOutput(command.arguments());
         this.keys = keys;
-        ConnectionFlags flags = connectionFlags(command);
-        this.timeout = flags.duration("command-timeout").orElseThrow();
-        this.client = flags.builder().build();
+        this.flags = ExitException.checkingArguments(() -> connectionFlags(command));
+        this.timeout = ExitException.checkingArguments(
+                () -> flags.duration("command-timeout").orElseThrow());
+        this.client = ExitException.checkingArguments(() -> flags.builder().build());
     }
 
     /**
      * Checks the flags. It connects and logs in on first use, so no server has to be available yet.
      *
-     * @throws IllegalArgumentException if a flag is invalid
+     * @throws ExitException if a flag is invalid
      */
     public static ServicesContext open(RunningCommand command) {
         return new ServicesContext(command, keysOf(command));
@@ -83,12 +86,14 @@ public final class ServicesContext implements AutoCloseable {
     }
 
     private static DiscoveryKeys keysOf(RunningCommand command) {
-        return new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder")));
+        return ExitException.checkingArguments(
+                () -> new DiscoveryKeys(ByteText.toUnicode(command.arguments().string("folder"))));
     }
 
     /** Opens the copy of the site that {@link #SITE} names, and says how current it is. */
     static ServicesContext openSite(RunningCommand command) {
-        Optional<SiteKeys> site = optionalString(command, SITE.name()).map(SiteKeys::new);
+        Optional<SiteKeys> site = optionalString(command, SITE.name())
+                .map(name -> ExitException.checkingArguments(() -> new SiteKeys(name)));
         if (site.isEmpty()) {
             return open(command);
         }
@@ -151,8 +156,16 @@ public final class ServicesContext implements AutoCloseable {
         return client;
     }
 
+    public Optional<TlsOptions> tls() {
+        return flags.tls();
+    }
+
     public DiscoveryKeys keys() {
         return keys;
+    }
+
+    String overrideKey(String service, String id) {
+        return ExitException.checkingArguments(() -> keys.key(service, DiscoveryKeys.KeyType.OVERRIDE, id));
     }
 
     public RegistryReader registry() {
@@ -174,7 +187,8 @@ public final class ServicesContext implements AutoCloseable {
      * @throws ExitException if the registry has neither instances nor settings of it
      */
     public ServiceRecord service(String name) {
-        return registry().service(name).orElseThrow(() -> notFound(name, "the registry has no service " + name));
+        return ExitException.checkingArguments(() -> registry().service(name))
+                .orElseThrow(() -> notFound(name, "the registry has no service " + name));
     }
 
     /**

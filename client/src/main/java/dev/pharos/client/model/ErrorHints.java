@@ -4,7 +4,9 @@ import dev.pharos.wire.Internal;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -14,30 +16,36 @@ import java.util.regex.Pattern;
  */
 @Internal
 public final class ErrorHints {
+    private static final String NOT_GRPC = "this is not a gRPC port: clients use port 2379, not 2380;"
+            + " or the member still waits for a quorum, which pharos doctor shows";
+
     /** Connection errors: a part of the message of gRPC, Netty, the JDK or a server, and the hint. */
-    private static final Map<String, String> CONNECTION_HINTS = Map.of(
-            "Connection refused",
-            "nothing listens there: start the server, or correct the port",
-            "not an SSL/TLS record",
-            "the server does not use TLS: write http:// in front of the endpoint",
-            "Network closed for unknown reason",
-            "the server closes the connection at once: if it uses TLS, write https:// in front of the endpoint",
-            "Connection reset",
-            "the server has dropped the connection: if that repeats and it uses TLS, write https:// in front of the"
-                    + " endpoint",
-            "First received frame was not SETTINGS",
-            "this is not a gRPC port: clients use port 2379, not 2380;"
-                    + " if the server uses TLS, write https:// in front of the endpoint",
-            "unable to find valid certification path",
-            "its certificate is not signed by a CA that this client trusts: TlsOptions.caCertificates",
-            "No subject alternative",
-            "its certificate is for another host name: TlsOptions.serverName",
-            "No name matching",
-            "its certificate is for another host name: TlsOptions.serverName",
-            "Received fatal alert",
-            "it may require another client certificate: TlsOptions.certificate; its log has the reason",
-            EtcdError.NO_LEADER.message(),
-            "the cluster has no quorum: too few members run and reach each other");
+    private static final Map<String, String> CONNECTION_HINTS = Map.ofEntries(
+            Map.entry("Connection refused", "nothing listens there: start the server, or correct the port"),
+            Map.entry("not an SSL/TLS record", "the server does not use TLS: write http:// in front of the endpoint"),
+            Map.entry(
+                    "Network closed for unknown reason",
+                    "the server closes the connection at once: if it uses TLS,"
+                            + " write https:// in front of the endpoint"),
+            Map.entry(
+                    "Connection reset",
+                    "the server has dropped the connection: if that repeats and it uses TLS,"
+                            + " write https:// in front of the endpoint"),
+            Map.entry(
+                    "First received frame was not SETTINGS",
+                    NOT_GRPC + "; if the server uses TLS, write https:// in front of the endpoint"),
+            Map.entry("Failed ALPN negotiation", NOT_GRPC),
+            Map.entry(
+                    "unable to find valid certification path",
+                    "its certificate is not signed by a CA that this client trusts: TlsOptions.caCertificates"),
+            Map.entry("No subject alternative", "its certificate is for another host name: TlsOptions.serverName"),
+            Map.entry("No name matching", "its certificate is for another host name: TlsOptions.serverName"),
+            Map.entry(
+                    "Received fatal alert",
+                    "it may require another client certificate: TlsOptions.certificate; its log has the reason"),
+            Map.entry(
+                    EtcdError.NO_LEADER.message(),
+                    "the cluster has no quorum: too few members run and reach each other"));
 
     private static final String UNKNOWN_HOST = "unknown host - check the name and the DNS server";
 
@@ -89,6 +97,12 @@ public final class ErrorHints {
         // The message of an UnknownHostException is only the name.
         return root instanceof UnknownHostException
                 ? UNKNOWN_HOST
-                : RECEIVED_BYTES.matcher(String.valueOf(root.getMessage())).replaceFirst("");
+                : RECEIVED_BYTES
+                        .matcher(Objects.requireNonNullElse(
+                                root.getMessage(),
+                                root instanceof ClosedChannelException
+                                        ? "the connection was closed before the server answered"
+                                        : root.toString()))
+                        .replaceFirst("");
     }
 }

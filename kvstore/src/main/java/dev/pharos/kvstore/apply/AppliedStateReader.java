@@ -8,6 +8,7 @@ import dev.pharos.kvstore.alarm.Alarm;
 import dev.pharos.kvstore.alarm.Alarm.Kind;
 import dev.pharos.kvstore.auth.AuthState;
 import dev.pharos.kvstore.backend.BackendCursor;
+import dev.pharos.kvstore.backend.BackendException;
 import dev.pharos.kvstore.backend.ColumnFamily;
 import dev.pharos.kvstore.backend.RowReader;
 import dev.pharos.kvstore.cluster.ClusterMember;
@@ -63,7 +64,7 @@ public final class AppliedStateReader {
                 var stored = dev.pharos.wire.proto.leasepb.Lease.parseFrom(row);
                 leases.add(new StoredLease(stored.getID(), stored.getTTL(), stored.getRemainingTTL()));
             } catch (InvalidProtocolBufferException damaged) {
-                throw new IllegalStateException(
+                throw new BackendException(
                         "the store is damaged: a row of the column family for leases can't be parsed", damaged);
             }
         });
@@ -92,7 +93,7 @@ public final class AppliedStateReader {
                     alarms.add(new Alarm(stored.getMemberID(), kind));
                 }
             } catch (InvalidProtocolBufferException damaged) {
-                throw new IllegalStateException(
+                throw new BackendException(
                         "the store is damaged: a row of the column family for alarms can't be parsed", damaged);
             }
         });
@@ -136,7 +137,7 @@ public final class AppliedStateReader {
             try {
                 rows.put(new String(name, UTF_8), parser.parseFrom(row));
             } catch (InvalidProtocolBufferException damaged) {
-                throw new IllegalStateException(
+                throw new BackendException(
                         "the store is damaged: a row of " + family.storedName() + " can't be parsed", damaged);
             }
         });

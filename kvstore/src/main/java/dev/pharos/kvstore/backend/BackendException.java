@@ -13,7 +13,7 @@ public final class BackendException extends RuntimeException {
         super(text);
     }
 
-    BackendException(String text, @Nullable Throwable cause) {
+    public BackendException(String text, @Nullable Throwable cause) {
         super(text, cause);
     }
 }

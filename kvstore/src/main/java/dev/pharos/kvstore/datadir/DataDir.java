@@ -14,6 +14,7 @@ import dev.pharos.raft.storage.recovery.WalRecovery;
 import dev.pharos.raft.storage.snapshot.SnapshotStore;
 import dev.pharos.raft.storage.wal.SegmentName;
 import dev.pharos.wire.internal.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -288,6 +289,19 @@ public final class DataDir {
     /** Returns whether a disk needs an operator: with less than a gigabyte free, or a quarter of a small one. */
     public static boolean isNearlyFull(long freeBytes, long totalBytes) {
         return freeBytes < Math.min(1L << 30, totalBytes / 4);
+    }
+
+    /** Returns whether the next segment of the log or the next flush of the store may not fit on a disk. */
+    public static boolean isCriticallyFull(long freeBytes, long totalBytes) {
+        return freeBytes < Math.min(256L << 20, totalBytes / 10);
+    }
+
+    /** Returns the data directory, or the directory of the log if its disk has less free space. */
+    public File fullestDisk() {
+        return log.toFile().exists()
+                        && log.toFile().getUsableSpace() < root().toFile().getUsableSpace()
+                ? log.toFile()
+                : root().toFile();
     }
 
     /** The file in which this member notes when it last sent a backup. */

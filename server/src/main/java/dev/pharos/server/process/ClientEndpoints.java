@@ -22,6 +22,8 @@ import dev.pharos.server.network.ListenOptions;
 import dev.pharos.server.network.ListenerGroup;
 import dev.pharos.server.network.ListenerProtocols;
 import dev.pharos.server.network.SocketReuse;
+import dev.pharos.server.network.http.CompleteHttpResponse;
+import dev.pharos.server.network.http.ExchangeListener;
 import dev.pharos.server.network.http.HttpConnection;
 import dev.pharos.server.network.http.RequestHandler;
 import dev.pharos.server.network.limits.ReceiveBudget;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -96,6 +99,21 @@ public final class ClientEndpoints {
         }
     }
 
+    /**
+     * Answers HTTP requests at the client URLs with the status 503 and a reason, until the result is closed. It does
+     * not speak gRPC, so that clients which balance over their endpoints keep avoiding this member.
+     */
+    public ListenerGroup openNotice(Supplier<String> reason) {
+        RequestHandler notice = exchange -> {
+            exchange.respond(CompleteHttpResponse.error(503, reason.get()));
+            return ExchangeListener.IGNORING;
+        };
+        return start(
+                options.member().urls().listenClient(),
+                ListenerProtocols.httpOnly(pipeline -> HttpConnection.install(pipeline, notice, budget)),
+                connectionLimits.monitoring());
+    }
+
     private void closeAfter(RuntimeException failure) {
         try {
             close();
@@ -152,6 +170,12 @@ public final class ClientEndpoints {
     }
 
     private int open(List<ServerUrl> urls, ListenerProtocols protocols, ConnectionLimit limit) {
+        ListenerGroup listener = start(urls, protocols, limit);
+        listeners.add(listener);
+        return listener.port();
+    }
+
+    private ListenerGroup start(List<ServerUrl> urls, ListenerProtocols protocols, ConnectionLimit limit) {
         ListenUrls listenUrls = new ListenUrls(urls);
         ListenOptions listen = ListenOptions.of(listenUrls.addresses(), componentOptions.maxMessageBytes())
                 .withBudget(budget)
@@ -159,10 +183,7 @@ public final class ClientEndpoints {
                 .withReuse(socketReuse(options.service().sockets()))
                 .withMaxConcurrentStreams((int)
                         Math.min(Integer.MAX_VALUE, options.service().limits().maxConcurrentStreams()));
-        ListenerGroup listener =
-                ListenerGroup.start(listen, listenUrls.secure(protocols, tls, budget), eventLoops, limit);
-        listeners.add(listener);
-        return listener.port();
+        return ListenerGroup.start(listen, listenUrls.secure(protocols, tls, budget), eventLoops, limit);
     }
 
     public static Set<SocketReuse> socketReuse(SocketOptions sockets) {

@@ -6,10 +6,12 @@ import dev.pharos.kvstore.cluster.ServerUrl;
 import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.operations.MemberContext;
+import dev.pharos.kvstore.operations.PeerReachability;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.wire.error.EtcdError;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -34,21 +36,22 @@ public final class MemberPublisher {
     }
 
     /**
-     * Blocks until the cluster knows the name and client URLs, which also proves that this member can serve. Without a
-     * majority it keeps trying and logs each failure.
+     * Waits for some seconds until the cluster knows the name and client URLs, which also proves that this member can
+     * serve. Without a majority, it logs the failure and returns false.
      */
-    public void run() throws InterruptedException {
+    public boolean tryPublish() throws InterruptedException {
         Failpoint.BEFORE_PUBLISHING.hit();
         String name = options.member().name();
         List<String> urls = options.member().urls().advertiseClient().stream()
                 .map(ServerUrl::toString)
                 .toList();
-        while (!publish(name, urls)) {
+        if (!publish(name, urls)) {
             log.warn("failed to publish local member to cluster through raft")
                     .with("local-member-id", Long.toHexString(member.memberId()))
-                    .with("publish-timeout", java.time.Duration.ofSeconds(TIMEOUT_SECONDS))
+                    .with("publish-timeout", Duration.ofSeconds(TIMEOUT_SECONDS))
                     .with("leader", Long.toHexString(member.status().leader()))
                     .write();
+            return false;
         }
         log.info("published local member to cluster through raft")
                 .with("local-member-id", Long.toHexString(member.memberId()))
@@ -57,6 +60,22 @@ public final class MemberPublisher {
                         "cluster-id",
                         Long.toHexString(member.applied().headerFactory().clusterId()))
                 .write();
+        return true;
+    }
+
+    /**
+     * Says in one sentence why this member does not serve yet. {@code pharos doctor} relies on "is running, and waits".
+     */
+    public String describeWait(PeerReachability peers) {
+        List<String> missing = member.applied().cluster().state().sorted().stream()
+                .filter(other ->
+                        other.id() != member.memberId() && !other.isLearner() && !peers.isReachable(other.id()))
+                .map(other -> other.hasStarted() ? other.name() : String.join(",", other.peerUrls()))
+                .sorted()
+                .toList();
+        String forQuorum = missing.isEmpty() ? "the election of a leader" : String.join(" and ", missing);
+        return "Member " + options.member().name() + " is running, and waits for "
+                + (member.status().leader() == 0 ? forQuorum : "the leader's log");
     }
 
     /** A learner doesn't serve linearizable reads to clients, but it may use them itself. */

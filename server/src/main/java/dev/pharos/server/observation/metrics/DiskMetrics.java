@@ -27,6 +27,9 @@ public final class DiskMetrics {
     /** When this member last sent a backup, in seconds since 1970; 0 if it never has. */
     public final Gauge lastBackup;
 
+    public final Gauge freeBytes;
+    public final Gauge sizeBytes;
+
     public final Gauge restorableUntil;
 
     public final Histogram snapshotRecordSync;
@@ -53,6 +56,10 @@ public final class DiskMetrics {
                 "etcd_disk_backend_snapshot_duration_seconds",
                 "Time to stream a snapshot.",
                 Buckets.exponential(0.01, 2, 17));
+        freeBytes = registry.gauge(
+                "pharos_disk_free_bytes",
+                "Free space on the disk of the data directory, or of the log if that has less.");
+        sizeBytes = registry.gauge("pharos_disk_size_bytes", "Size of that disk.");
         lastBackup = registry.gauge(
                 "pharos_backup_last_timestamp_seconds", "When this member last sent a backup; 0 if it never has.");
         restorableUntil = registry.gauge(

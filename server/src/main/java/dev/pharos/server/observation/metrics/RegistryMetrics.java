@@ -9,6 +9,7 @@ import dev.pharos.server.observation.metrics.instrument.MetricRegistry;
 public final class RegistryMetrics {
     public final LabelledMetric<Gauge> instances;
     public final LabelledMetric<Gauge> available;
+    public final LabelledMetric<Gauge> reachable;
     public final LabelledMetric<Counter> expiries;
     public final LabelledMetric<Gauge> links;
     public final Gauge locks;
@@ -21,6 +22,11 @@ public final class RegistryMetrics {
         available = registry.gauges(
                 "pharos_registry_available_instances",
                 "Instances that take calls; 0 for 15 minutes after the last one has left.",
+                "folder",
+                "service");
+        reachable = registry.gauges(
+                "pharos_registry_reachable_instances",
+                "Instances that can take calls, including those in the sites that a service fails over to.",
                 "folder",
                 "service");
         expiries = registry.counters(

@@ -15,8 +15,14 @@ public final class SecurityMetrics {
 
     public final Counter shareRefusals;
     public final Counter refusals;
+    public final LabelledMetric<Gauge> topTenants;
 
     SecurityMetrics(MetricRegistry registry) {
+        topTenants = registry.gauges(
+                "pharos_top_tenants",
+                "The three users or addresses with the highest value of a measure on this member.",
+                "measure",
+                "tenant");
         refusals = registry.counter(
                 "pharos_refusals_total", "Calls and watches refused by a quota, or for lack of space.");
         shareRefusals = registry.counter(

@@ -12,16 +12,26 @@ import dev.pharos.server.api.console.cluster.DeletionLog;
 import dev.pharos.server.api.console.page.RegistryCensus;
 import dev.pharos.server.observation.metrics.RegistryMetrics;
 import dev.pharos.server.observation.metrics.ServerMetrics;
+import dev.pharos.server.observation.usage.TrafficMeter;
+import dev.pharos.server.observation.usage.TrafficMeter.Window;
+import dev.pharos.server.observation.usage.UsageTable;
+import dev.pharos.server.observation.usage.UsageTable.Dimension;
+import dev.pharos.server.observation.usage.UsageTable.Measure;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.value.Bytes;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Counts services, links and locks when the metrics are scraped, and expiries when they are applied. Thread-safe. */
+/** Counts services, links, locks and tenants at each scrape, and expiries when they are applied. Thread-safe. */
 public final class RegistryMetricsRecorder implements ChangeBatchListener {
     /** Scrapes need no login. After a count, those of this many times its duration get the same numbers. */
     private static final int REST_FACTOR = 10;
+
+    private static final int NAMED_TENANTS = 3;
 
     private final ServerMetrics all;
     private final RegistryMetrics metrics;
@@ -46,13 +56,13 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
         this.censuses = layouts.stream().map(RegistryCensus::new).toList();
     }
 
-    public void start(MemberContext member) {
+    public void start(MemberContext member, TrafficMeter traffic) {
         isStarted = true;
         all.beforeScrape(() -> {
             // A scrape that waited would keep a thread from long reads.
             if (counting.tryLock()) {
                 try {
-                    count(member);
+                    count(member, traffic);
                 } finally {
                     counting.unlock();
                 }
@@ -74,7 +84,7 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
         }
     }
 
-    private void count(MemberContext member) {
+    private void count(MemberContext member, TrafficMeter traffic) {
         long startNanos = System.nanoTime();
         if (startNanos - nextCountNanos < 0) {
             return;
@@ -93,11 +103,56 @@ public final class RegistryMetricsRecorder implements ChangeBatchListener {
                 });
             }
         }));
+        metrics.reachable.replaceAll(reachable -> censuses.forEach(census -> census.reachable()
+                .forEach((name, count) -> reachable.with(census.folder(), name).add(count))));
+        nameTenants(
+                traffic.sum(Window.MINUTE),
+                traffic.sum(Window.HOUR),
+                member.applied().leases());
         metrics.links.replaceAll(links -> RegistryCensus.links(view)
                 .forEach(link ->
                         links.with(link.site(), link.prefix()).set(link.state() == SiteLink.State.CURRENT ? 1 : 0)));
         countLocks(member.applied().leases());
         nextCountNanos = startNanos + REST_FACTOR * (System.nanoTime() - startNanos);
+    }
+
+    private void nameTenants(UsageTable minute, UsageTable hour, LeaseStore leases) {
+        Map<String, Long> unusedLeases = new HashMap<>();
+        leases.countsByOwner().stream()
+                .filter(count -> !count.owner().equals(Tenant.SERVER))
+                .forEach(count -> unusedLeases.put(
+                        labelOf(
+                                count.owner().kind() == Tenant.Kind.USER,
+                                count.owner().name()),
+                        (long) count.withoutKeys()));
+        Map<String, Map<String, Long>> measures = Map.of(
+                "bytes_written_1m", byTenant(minute, Measure.BYTES_WRITTEN),
+                "bytes_written_1h", byTenant(hour, Measure.BYTES_WRITTEN),
+                "writes_1m", byTenant(minute, Measure.WRITES),
+                "writes_1h", byTenant(hour, Measure.WRITES),
+                "refused_1m", byTenant(minute, Measure.REFUSED),
+                "leases_without_keys", unusedLeases);
+        all.security()
+                .topTenants
+                .replaceAll(top -> measures.forEach((measure, amounts) -> amounts.entrySet().stream()
+                        .filter(tenant -> tenant.getValue() > 0)
+                        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                        .limit(NAMED_TENANTS)
+                        .forEach(tenant -> top.with(measure, tenant.getKey()).set(tenant.getValue()))));
+    }
+
+    /** With authentication, the tenants are the users. Without it, they are the addresses. */
+    private static Map<String, Long> byTenant(UsageTable table, Measure measure) {
+        boolean hasUsers = table.rows(Dimension.USER).values().stream().anyMatch(row -> row.get(measure) > 0);
+        Map<String, Long> amounts = new HashMap<>();
+        table.rows(hasUsers ? Dimension.USER : Dimension.ADDRESS)
+                .forEach((name, row) -> amounts.put(labelOf(hasUsers, name), row.get(measure)));
+        return amounts;
+    }
+
+    private static String labelOf(boolean isUser, String name) {
+        return (isUser ? "user " : "address ")
+                + name.substring(0, Math.min(name.length(), RegistryCensus.MAX_NAME_CHARS));
     }
 
     /** A contender's key is the name of its lock, a slash and its lease. Idle workers of queues wait in {@code /w/}. */

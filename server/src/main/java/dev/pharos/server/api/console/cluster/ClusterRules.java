@@ -151,14 +151,19 @@ public final class ClusterRules {
             } else {
                 warnIf(lag > MAX_LAG, ProblemKind.MEMBER_LAGS, Map.of("member", name, "entries", lag));
             }
-            warnIf(
-                    DataDir.isNearlyFull(
-                            report.storage().diskFree(), report.storage().diskTotal()),
-                    ProblemKind.DISK_NEARLY_FULL,
-                    Map.of("member", name, "megabytes", report.storage().diskFree() >> 20));
+            checkDiskSpace(name, report.storage());
             checkDisk(member, report.health());
             checkLoad(name, report.health());
             checkSecurity(name, report);
+        }
+    }
+
+    private void checkDiskSpace(String name, MemberReport.Storage storage) {
+        if (DataDir.isNearlyFull(storage.diskFree(), storage.diskTotal())) {
+            problems.add(new ClusterProblem(
+                    ProblemKind.DISK_NEARLY_FULL,
+                    DataDir.isCriticallyFull(storage.diskFree(), storage.diskTotal()),
+                    Map.of("member", name, "megabytes", storage.diskFree() >> 20)));
         }
     }
 

@@ -41,7 +41,7 @@ public final class MemberReporter implements RequestHandler {
     private static final int TRAFFIC_SAMPLES = 60;
 
     private final MemberContext member;
-    private final File dataDir;
+    private final DataDir dataDir;
     private final long quotaBytes;
     private final MemberTls tls;
     private final RequestLatencies latencies;
@@ -58,13 +58,15 @@ public final class MemberReporter implements RequestHandler {
             MemberContext member, ServerOptions options, QuotaEnforcer quota, MemberTls tls, ServerMetrics metrics) {
         DataDir dir = DataDir.at(options.member().dataDir(), options.member().walDir());
         this.member = member;
-        this.dataDir = dir.root().toFile();
+        this.dataDir = dir;
         this.quotaBytes = quota.quotaBytes();
         this.tls = tls;
         this.latencies = metrics.grpc().latencies();
         this.settings = settingsOf(options, tls);
         this.health = new HealthSampler(member, metrics, quota, dir.lastBackup());
         this.lastSample = measure(false);
+        metrics.disk().freeBytes.setSource(() -> lastSample.storage().diskFree());
+        metrics.disk().sizeBytes.setSource(() -> lastSample.storage().diskTotal());
     }
 
     private static Settings settingsOf(ServerOptions options, MemberTls tls) {
@@ -127,8 +129,9 @@ public final class MemberReporter implements RequestHandler {
 
     private MemberReport measure(boolean hasOldData) {
         MvccStore store = member.store();
+        File disk = dataDir.fullestDisk();
         Storage storage = new Storage(
-                store.fileBytes(), store.usedBytes(), quotaBytes, dataDir.getUsableSpace(), dataDir.getTotalSpace());
+                store.fileBytes(), store.usedBytes(), quotaBytes, disk.getUsableSpace(), disk.getTotalSpace());
         List<Certificate> certificates = new ArrayList<>();
         tls.firstToExpire()
                 .forEach((use, certificate) -> certificates.add(new Certificate(

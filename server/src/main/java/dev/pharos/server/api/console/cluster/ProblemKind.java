@@ -140,6 +140,18 @@ public enum ProblemKind {
             "{service} has lost its last instance",
             "Nobody can call it. If that is intended, this notice ends after 15 minutes.",
             "pharos services watch {service}   # while you start it again"),
+    SERVICE_IN_OTHER_SITE(
+            "Only another site serves {service}: {sites}",
+            "No instance in this site takes calls, so callers have failed over. Start or repair the local instances.",
+            "pharos services list {service}"),
+    SERVICE_IN_NO_SITE(
+            "No site has an instance of {service} that takes calls",
+            "Calls fail. Start an instance in any of its sites, and check the links between the sites.",
+            "pharos sites list"),
+    DRAINED_SITE_SERVES(
+            "This site is drained, but gets the calls of {service}",
+            "No other site can take them. Do not stop the local instances until another site has some.",
+            "pharos sites list"),
     LINK_STALE(
             "The copy of {prefix} from the site {site} is {state}",
             "Check that this site’s agents with --import run, and that they reach the other site.",

@@ -14,9 +14,12 @@ import dev.pharos.wire.value.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The first page: what is wrong, the members with their traffic, and the last changes of the cluster. */
 final class OverviewPage {
@@ -26,12 +29,14 @@ final class OverviewPage {
     static final Duration VANISHED_SERVICE_WARNING = Duration.ofMinutes(15);
 
     private final PageRequest request;
+    private final SitesPage sites;
     private final List<ClusterProblem> problems;
     private final JsonObjectBuilder json = new JsonObjectBuilder();
 
     private OverviewPage(PageRequest request, List<ClusterProblem> problems) {
         this.problems = problems;
         this.request = request;
+        this.sites = new SitesPage(request);
     }
 
     /** The browser translates the texts of problems before it fills in their details. */
@@ -61,7 +66,7 @@ final class OverviewPage {
         page.addServices();
         page.addVanishedServices();
         page.problems.addAll(HaproxyPage.problems(request));
-        page.problems.addAll(SitesPage.problems(request));
+        page.problems.addAll(page.sites.linkProblems());
         page.problems.sort(Comparator.comparing(problem -> !problem.isCritical()));
         return page.json
                 .with("keys", request.keys().count(KeyRange.all()))
@@ -150,13 +155,17 @@ final class OverviewPage {
     /** A service without instances has no keys, so only the history knows it. It may have been ended on purpose. */
     private void addVanishedServices() {
         RegistryReader registry = new RegistryReader(request);
-        request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
+        Set<String> vanished = request.keys().changes(registry.rangeOf(""), MAX_CHANGES).stream()
                 .filter(change -> change.kind() == Event.Kind.DELETE
                         && request.isRecent(change.revision(), VANISHED_SERVICE_WARNING))
                 .flatMap(change -> registry.parse(change.key(), KeyType.INSTANCE).stream())
                 .map(ParsedKey::service)
                 .distinct()
-                .filter(service -> !registry.hasInstances(service) && !request.isFull())
+                .filter(service -> !registry.hasInstances(service))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        problems.addAll(sites.serviceProblems(vanished, MAX_SERVICE_PROBLEMS));
+        vanished.stream()
+                .filter(service -> !sites.judges(service) && !request.isFull())
                 .limit(MAX_SERVICE_PROBLEMS)
                 .forEach(service -> problems.add(ClusterProblem.warning(
                         ProblemKind.SERVICE_VANISHED, Map.of("service", request.counted(service)))));
@@ -184,7 +193,7 @@ final class OverviewPage {
         }
 
         void endService() {
-            if (!isCallable && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
+            if (!isCallable && !sites.judges(service) && reported++ < MAX_SERVICE_PROBLEMS && !request.isFull()) {
                 problems.add(new ClusterProblem(
                         ProblemKind.SERVICE_UNAVAILABLE, true, Map.of("service", request.counted(service))));
             }

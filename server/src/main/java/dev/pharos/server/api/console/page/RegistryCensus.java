@@ -3,6 +3,7 @@ package dev.pharos.server.api.console.page;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.wire.registry.DiscoveryKeys;
+import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Counts the instances of a registry by service and status, for the metrics. It reads only the services whose keys
@@ -23,6 +25,7 @@ public final class RegistryCensus {
     public static final int MAX_NAME_CHARS = 128;
 
     private static final int MAX_SERVICES = 2000;
+    private static final int MAX_SITES = 8;
     private static final int MAX_VISITS = 10 * MAX_SERVICES;
 
     /** What isn't read by then keeps its numbers until the next count. */
@@ -32,6 +35,10 @@ public final class RegistryCensus {
 
     private final DiscoveryKeys layout;
     private final Map<String, Service> services = new HashMap<>();
+    private final Map<String, Elsewhere> elsewhere = new HashMap<>();
+
+    /** The counts of the registries that links copy, by site. */
+    private final Map<String, RegistryCensus> copies = new HashMap<>();
 
     /**
      * The instances of a service.
@@ -40,6 +47,9 @@ public final class RegistryCensus {
      * @param seenNanos when it last had an instance
      */
     public record Service(Map<String, Integer> byStatus, int available, Version version, long seenNanos) {}
+
+    /** How many instances of other sites can take the calls of a service, and when that was last more than none. */
+    private record Elsewhere(int available, long seenNanos) {}
 
     /** A deletion lowers the number of keys, and any other change raises the revision. */
     public record Version(long keys, long revision) {}
@@ -54,7 +64,11 @@ public final class RegistryCensus {
 
     /** Returns the services by name, also those that have lately lost their last instance. */
     public Map<String, Service> count(ReadView view, long nowNanos) {
-        KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
+        countElsewhere(findNames(view), view, nowNanos);
+        return countOwn(view, nowNanos);
+    }
+
+    private Set<String> findNames(ReadView view) {
         Set<String> names = new HashSet<>(services.keySet());
         KeyRange rest = KeyRange.prefix(Bytes.fromUtf8(layout.rootPrefix()));
         for (int visits = 0; visits < MAX_VISITS && names.size() < MAX_SERVICES; visits++) {
@@ -69,10 +83,54 @@ public final class RegistryCensus {
                     .orElse(next.key().successor());
             rest = KeyRange.from(end, rest.rangeEnd());
         }
-        names.forEach(name -> update(name, view, keys, nowNanos));
+        return names;
+    }
+
+    private Map<String, Service> countOwn(ReadView view, long nowNanos) {
+        KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
+        findNames(view).forEach(name -> update(name, view, keys, nowNanos));
         services.values()
                 .removeIf(service -> nowNanos - service.seenNanos() > OverviewPage.VANISHED_SERVICE_WARNING.toNanos());
         return Map.copyOf(services);
+    }
+
+    /** Returns the available instances in all sites that may get a service's calls, as of the last {@link #count}. */
+    public Map<String, Integer> reachable() {
+        Map<String, Integer> reachable = new HashMap<>();
+        services.forEach((name, service) -> reachable.put(name, service.available()));
+        elsewhere.forEach((name, other) -> reachable.merge(name, other.available(), Integer::sum));
+        return reachable;
+    }
+
+    private void countElsewhere(Set<String> names, ReadView view, long nowNanos) {
+        KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
+        SiteReader sites = new SiteReader(keys, new RegistryReader(keys, layout.folder()));
+        Map<String, Map<String, Service>> bySite = new HashMap<>();
+        sites.links().stream()
+                .filter(link -> link.isUsable() && link.prefix().equals(layout.rootPrefix()))
+                .limit(MAX_SITES)
+                .map(SiteLink::site)
+                .forEach(site -> bySite.put(
+                        site,
+                        copies.computeIfAbsent(site, first -> new RegistryCensus(new SiteKeys(site).copyOf(layout)))
+                                .countOwn(view, nowNanos)));
+        copies.keySet().retainAll(bySite.keySet());
+        elsewhere.keySet().retainAll(names);
+        for (String name : bySite.isEmpty() ? Set.copyOf(elsewhere.keySet()) : names) {
+            int available = sites.policyOf(name).order().stream()
+                    .flatMap(site -> Stream.ofNullable(
+                            bySite.getOrDefault(site, Map.of()).get(name)))
+                    .mapToInt(Service::available)
+                    .sum();
+            if (available > 0) {
+                elsewhere.put(name, new Elsewhere(available, nowNanos));
+            } else {
+                elsewhere.computeIfPresent(name, (same, before) -> new Elsewhere(0, before.seenNanos()));
+            }
+        }
+        elsewhere
+                .values()
+                .removeIf(other -> nowNanos - other.seenNanos() > OverviewPage.VANISHED_SERVICE_WARNING.toNanos());
     }
 
     private KeyRange rangeOf(String service) {
@@ -107,6 +165,6 @@ public final class RegistryCensus {
 
     /** Returns the links from other sites. */
     public static List<SiteLink> links(ReadView view) {
-        return SitesPage.readLinks(new KeyReader(view, view.revision(), SERVER, TIME_LIMIT));
+        return SiteReader.readLinks(new KeyReader(view, view.revision(), SERVER, TIME_LIMIT));
     }
 }

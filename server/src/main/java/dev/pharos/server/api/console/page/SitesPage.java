@@ -1,15 +1,10 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.kvstore.auth.Access;
 import dev.pharos.server.api.console.cluster.ClusterProblem;
 import dev.pharos.server.api.console.cluster.ProblemKind;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
-import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
-import dev.pharos.wire.registry.FailoverPolicy;
-import dev.pharos.wire.registry.FailoverPolicy.Site;
-import dev.pharos.wire.registry.InstanceAttributes;
-import dev.pharos.wire.registry.ServiceInstance;
-import dev.pharos.wire.registry.ServiceSettings;
 import dev.pharos.wire.registry.SiteKeys;
 import dev.pharos.wire.registry.SiteLink;
 import dev.pharos.wire.registry.SiteShare;
@@ -17,57 +12,129 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The links from other sites, and where the calls of the services with failover go once they have settled. */
 final class SitesPage {
-    private static final int MAX_LINK_KEYS = 1000;
-    private static final int MAX_LINK_BYTES = 1 << 20;
     private static final int MAX_SERVICES = 500;
 
     private final PageRequest request;
-    private final DiscoveryKeys registry;
-    private final List<SiteLink> links;
+    private final RegistryReader local;
+    private final SiteReader sites;
 
-    private SitesPage(PageRequest request) {
+    SitesPage(PageRequest request) {
         this.request = request;
-        this.registry = new RegistryReader(request).layout();
-        this.links = readLinks(request.keys());
-    }
-
-    static List<SiteLink> readLinks(KeyReader keys) {
-        Map<String, Bytes> values = new HashMap<>();
-        long[] bytes = {0};
-        keys.scan(KeyRange.prefix(Bytes.fromUtf8(SiteKeys.LINKS)), pair -> {
-            bytes[0] += pair.encoded().length();
-            values.put(pair.key().toUtf8(), pair.value());
-            return values.size() < MAX_LINK_KEYS && bytes[0] < MAX_LINK_BYTES;
-        });
-        return SiteLink.readAll(values);
+        this.local = new RegistryReader(request);
+        this.sites = new SiteReader(request.keys(), local);
     }
 
     /** Returns the links that don't work. The first copy may take its time. */
-    static List<ClusterProblem> problems(PageRequest request) {
-        return readLinks(request.keys()).stream()
+    List<ClusterProblem> linkProblems() {
+        return sites.links().stream()
                 .filter(link -> link.state() != SiteLink.State.CURRENT
                         && !link.problem().isEmpty())
                 .map(link -> ClusterProblem.warning(
                         ProblemKind.LINK_STALE,
-                        Map.of(
-                                "site",
-                                link.site(),
-                                "prefix",
-                                link.prefix(),
-                                "state",
-                                link.describe(momentOf(request)))))
+                        Map.of("site", link.site(), "prefix", link.prefix(), "state", link.describe(moment()))))
                 .toList();
     }
 
-    private static Instant momentOf(PageRequest request) {
+    /** Returns whether {@link #serviceProblems} covers a service: it uses other sites, and the viewer may read them. */
+    boolean judges(String service) {
+        return sites.policyOf(service).usesOtherSites() && mayReadCopies(service);
+    }
+
+    /**
+     * Judges the services that use other sites by what their callers experience.
+     *
+     * @param vanished the services that have recently lost their last instance in this site
+     */
+    List<ClusterProblem> serviceProblems(Set<String> vanished, int limit) {
+        List<ClusterProblem> critical = new ArrayList<>();
+        List<ClusterProblem> warnings = new ArrayList<>();
+        Optional<Bytes> unused = forEachService(service -> {
+            if (judges(service)) {
+                judge(service, sites.sharesOf(service), vanished.contains(service) || local.hasInstances(service))
+                        .filter(problem ->
+                                !request.keys().isOutOfTime() && (problem.isCritical() || warnings.size() < limit))
+                        .ifPresent(problem -> (problem.isCritical() ? critical : warnings).add(problem));
+            }
+            return critical.size() < limit;
+        });
+        critical.addAll(warnings);
+        return critical;
+    }
+
+    private Stream<SiteKeys> otherSitesOf(String service) {
+        return sites.policyOf(service).order().stream()
+                .filter(site -> !site.equals(SiteShare.LOCAL))
+                .map(SiteKeys::new);
+    }
+
+    /** Settings may outlive a service, so only one that has or recently had instances is missed. */
+    private boolean belongsElsewhere(String service) {
+        return otherSitesOf(service)
+                .map(site -> new RegistryReader(
+                        request.keys(), site.copyOf(local.layout()).folder()))
+                .anyMatch(copy -> copy.hasInstances(service)
+                        || request.keys().changes(copy.rangeOf(service, KeyType.INSTANCE), 1).stream()
+                                .anyMatch(change ->
+                                        request.isRecent(change.revision(), OverviewPage.VANISHED_SERVICE_WARNING)));
+    }
+
+    private boolean mayReadCopies(String service) {
+        return otherSitesOf(service)
+                .flatMap(site ->
+                        Stream.of(site.linkPrefix(), site.copyOf(local.layout()).servicePrefix(service)))
+                .allMatch(prefix -> request.viewer().may(Access.READ, KeyRange.prefix(Bytes.fromUtf8(prefix))));
+    }
+
+    private Optional<ClusterProblem> judge(String service, List<SiteShare> shares, boolean belongsHere) {
+        SiteShare here = shares.stream()
+                .filter(share -> share.site().equals(SiteShare.LOCAL))
+                .findFirst()
+                .orElseThrow();
+        String serving = shares.stream()
+                .filter(share -> share.share() > 0)
+                .map(SiteShare::site)
+                .collect(Collectors.joining(", "));
+        if (here.share() > 0) {
+            return Optional.of(here)
+                    .filter(SiteShare::isDrained)
+                    .map(drained -> ClusterProblem.warning(
+                            ProblemKind.DRAINED_SITE_SERVES, Map.of("service", request.counted(service))));
+        }
+        if (serving.isEmpty()) {
+            return belongsHere || belongsElsewhere(service)
+                    ? Optional.of(new ClusterProblem(
+                            ProblemKind.SERVICE_IN_NO_SITE, true, Map.of("service", request.counted(service))))
+                    : Optional.empty();
+        }
+        return belongsHere && here.available() == 0 && !here.isDrained()
+                ? Optional.of(ClusterProblem.warning(
+                        ProblemKind.SERVICE_IN_OTHER_SITE,
+                        Map.of("service", request.counted(service), "sites", serving)))
+                : Optional.empty();
+    }
+
+    /** Visits the services that have settings, and returns the key at which it had to stop. */
+    private Optional<Bytes> forEachService(Predicate<String> visitor) {
+        return request.keys()
+                .walk(
+                        local.rangeOf(""),
+                        entry -> !request.isFull()
+                                && local.parse(entry.key(), KeyType.SETTINGS)
+                                        .map(key -> visitor.test(key.service()))
+                                        .orElse(true));
+    }
+
+    private Instant moment() {
         return Instant.ofEpochMilli(request.moment().orElseGet(System::currentTimeMillis));
     }
 
@@ -76,57 +143,31 @@ final class SitesPage {
     }
 
     private JsonObjectBuilder render() {
-        Instant now = momentOf(request);
-        RegistryReader local = new RegistryReader(request);
         List<JsonObjectBuilder> services = new ArrayList<>();
-        Optional<Bytes> stop = request.keys().walk(local.rangeOf(""), entry -> {
-            local.parse(entry.key(), KeyType.SETTINGS)
-                    .ifPresent(key -> describe(key.service(), local).ifPresent(services::add));
-            return services.size() < MAX_SERVICES && !request.isFull();
+        Optional<Bytes> stop = forEachService(service -> {
+            describe(service).ifPresent(services::add);
+            return services.size() < MAX_SERVICES;
         });
         return new JsonObjectBuilder()
                 .with(
                         "links",
-                        links.stream()
-                                .map(link -> DiscoveryJsonCodec.toJson(link, now))
+                        sites.links().stream()
+                                .map(link -> DiscoveryJsonCodec.toJson(link, moment()))
                                 .toList())
                 .with("services", services)
                 .with("isIncomplete", stop.isPresent() || request.keys().isOutOfTime());
     }
 
-    private Optional<JsonObjectBuilder> describe(String service, RegistryReader local) {
-        FailoverPolicy policy = FailoverPolicy.of(new ServiceSettings(local.settingsOf(service)));
-        if (!policy.isExported() && !policy.usesOtherSites()) {
-            return Optional.empty();
-        }
-        List<Site> sites =
-                policy.order().stream().map(site -> read(site, service)).toList();
-        return Optional.of(new JsonObjectBuilder()
-                .with("name", request.counted(service))
-                .with("isExported", policy.isExported())
-                .with(
-                        "sites",
-                        FailoverPolicy.divide(sites, Site::preferredCapacity).shares().stream()
-                                .map(DiscoveryJsonCodec::toJson)
-                                .toList()));
-    }
-
-    private Site read(String site, String service) {
-        Optional<SiteLink> link = links.stream()
-                .filter(one -> one.site().equals(site) && one.prefix().equals(registry.rootPrefix()))
-                .findFirst();
-        boolean isLocal = site.equals(SiteShare.LOCAL);
-        RegistryReader reader =
-                new RegistryReader(request.keys(), (isLocal ? registry : new SiteKeys(site).copyOf(registry)).folder());
-        List<ServiceInstance> instances = new ArrayList<>();
-        if (isLocal || link.filter(SiteLink::isUsable).isPresent()) {
-            reader.forEachInstance(service, instance -> {
-                // The attributes can be large, and don't matter here.
-                instance.effective().ifPresent(one -> instances.add(one.withAttributes(InstanceAttributes.EMPTY)));
-                return true;
-            });
-        }
-        return new Site(
-                site, link, FailoverPolicy.of(new ServiceSettings(reader.settingsOf(service))), instances, Set.of());
+    private Optional<JsonObjectBuilder> describe(String service) {
+        return Optional.of(sites.policyOf(service))
+                .filter(policy -> policy.isExported() || policy.usesOtherSites())
+                .map(policy -> new JsonObjectBuilder()
+                        .with("name", request.counted(service))
+                        .with("isExported", policy.isExported())
+                        .with(
+                                "sites",
+                                sites.sharesOf(service).stream()
+                                        .map(DiscoveryJsonCodec::toJson)
+                                        .toList()));
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.pharos.kvstore.auth.Access;
 import dev.pharos.kvstore.auth.AuthState;
+import dev.pharos.kvstore.lease.LeaseCount;
 import dev.pharos.kvstore.quota.TenantQuotas.Standing;
 import dev.pharos.server.api.console.cluster.ClusterSnapshot;
 import dev.pharos.server.api.console.usage.ClusterUsage;
@@ -115,6 +116,12 @@ final class TopPage {
                 ? new Tenant(Tenant.Kind.ADDRESS, request.text("address"))
                 : new Tenant(Tenant.Kind.USER, request.text("user"));
         return new JsonObjectBuilder()
+                .with(
+                        "unusedLeaseCount",
+                        request.sources().member().applied().leases().countsByOwner().stream()
+                                .filter(count -> count.owner().equals(owner))
+                                .mapToLong(LeaseCount::withoutKeys)
+                                .sum())
                 .with(
                         "unusedLeases",
                         request.sources().member().applied().leases().withoutKeysOf(owner, MAX_LEASES).stream()
