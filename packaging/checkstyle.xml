@@ -8,7 +8,6 @@
   <property name="fileExtensions" value="java"/>
 
   <!-- Size limits -->
-  
   <module name="LineLength">
     <property name="max" value="120"/>
     <property name="ignorePattern" value="^(package|import) .*|.*https?://.*"/>

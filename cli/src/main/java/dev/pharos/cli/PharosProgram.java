@@ -21,6 +21,7 @@ import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.wire.BuildInfo;
 import dev.pharos.wire.internal.text.TerminalText;
+import dev.pharos.wire.registry.MalformedValueException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class PharosProgram extends CommandLineProgram {
             new Choice("quota", "Limits users and prefixes"),
             new Choice("backup", "Keeps a backup current, lists it and verifies it"),
             new Choice("restore", "Builds a member or a cluster from a backup"),
-            new Choice("undo", "Writes back the values that keys had before a mistake"),
+            new Choice("undo", "Reverts a change of keys, such as an accidental deletion"),
             new Choice("version", "Prints the version"),
             new Choice("completion", "Prints the completion for a shell"),
             new Choice("help", "Explains the commands"));
@@ -149,10 +150,9 @@ public final class PharosProgram extends CommandLineProgram {
                             + (hint.isEmpty() ? "" : "\n" + hint)));
         }
         String message = ByteText.ofUnicode(TerminalText.lines(String.valueOf(failure.getMessage())));
-        if (failure instanceof IllegalArgumentException) {
-            return printError(ExitException.badArguments(message));
-        }
-        if (failure instanceof IllegalStateException) {
+        if (failure instanceof IllegalArgumentException
+                || failure instanceof IllegalStateException
+                || failure instanceof MalformedValueException) {
             return printError(ExitException.error(message));
         }
         if (failure instanceof UncheckedIOException unchecked) {

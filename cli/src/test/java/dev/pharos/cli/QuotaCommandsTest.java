@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Delete;
@@ -18,6 +19,7 @@ import dev.pharos.client.watch.WatchListener;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.port.FreePort;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.UnlockRequest;
@@ -112,6 +114,10 @@ final class QuotaCommandsTest {
         first.kv().get("leaky/used");
         assertThat(site.succeed("quota clean user leaky --yes")).isEqualTo("Revoked 1 leases.\n");
         assertThat(first.leases().find(used)).isPresent();
+        ProgramResult unreachable = site.run(
+                "quota clean user leaky --yes --command-timeout 100ms --endpoints 127.0.0.1:" + FreePort.next());
+        assertThat(unreachable.err()).contains("some leases may be left");
+        assertThat(unreachable.status()).isOne();
     }
 
     @Test

@@ -209,6 +209,7 @@ final class ServicesCommandsTest {
                             no instance of orders is available now
                             Error: the change is made, but not all of the 2 programs that follow orders have noticed it
                             """);
+            assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).contains("not all of the 2 programs");
             client.kv().delete("discovery.followers/orders/hanging");
         }
     }

@@ -68,11 +68,15 @@ public final class BackupCommands {
     }
 
     static BackupArchive openArchive(RunningCommand command, String place, WorkFolder work) throws IOException {
-        return BackupArchive.open(
-                place,
-                command.arguments().optionalString(KEY_FILE.name()).map(RawProcessArguments::path),
-                command.processContext().environment(),
-                work);
+        try {
+            return BackupArchive.open(
+                    place,
+                    command.arguments().optionalString(KEY_FILE.name()).map(RawProcessArguments::path),
+                    command.processContext().environment(),
+                    work);
+        } catch (IllegalArgumentException invalid) {
+            throw ExitException.badArguments(String.valueOf(invalid.getMessage()));
+        }
     }
 
     private static Duration age(RunningCommand command, String flag) {

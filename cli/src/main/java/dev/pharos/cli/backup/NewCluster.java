@@ -9,6 +9,7 @@ import dev.pharos.cli.etcdutl.console.ToolLog;
 import dev.pharos.cli.etcdutl.datadir.RestoreOptions;
 import dev.pharos.cli.etcdutl.datadir.SnapshotRestore;
 import dev.pharos.cli.output.ProgressLine;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.kvstore.cluster.InitialCluster;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -52,7 +53,7 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     public static NewCluster of(StoreImage image, RunningCommand command, WorkFolder work) throws IOException {
         Duration leaseWait = command.arguments().duration(LEASE_WAIT.name());
         if (leaseWait.isNegative()) {
-            throw new IllegalArgumentException("--lease-wait must not be negative");
+            throw ExitException.badArguments("--lease-wait must not be negative");
         }
         return of(image, leaseWait, work, command.progress());
     }
@@ -112,7 +113,8 @@ public record NewCluster(Path database, long revision, long keys, String token, 
     /** Says what clients will notice. */
     public String consequences() {
         return "The cluster goes on at revision " + revision + ", so fencing tokens grow and watches start again.\n"
-                + "All locks and leases from before are lost."
+                + "All leases from before have ended. Locks and instances whose TTL is longer than "
+                + GoDuration.format(leaseWait) + " stay listed for one more TTL, even if their owners are gone."
                 + (leaseWait.isZero()
                         ? ""
                         : " So that their holders notice that first, the members wait for "

@@ -91,7 +91,9 @@ public final class RestoreCommand implements Command {
 
     private static Map<String, Path> dataDirs(ParsedArguments arguments, String members) {
         Path root = RawProcessArguments.path(arguments.string("data-dir"));
-        Set<String> names = InitialCluster.parse(members).members().keySet();
+        Set<String> names = ExitException.checkingArguments(() -> InitialCluster.parse(members))
+                .members()
+                .keySet();
         if (names.size() > 1 && arguments.isSet("name")) {
             throw ExitException.badArguments(
                     "leave out --name: all members must come from one run, so that they get the"
@@ -118,7 +120,7 @@ public final class RestoreCommand implements Command {
                 new StringBuilder("Restored " + cluster.keys() + " keys, as they were at " + image + ".\n");
         text.append(cluster.consequences()).append("Stop all members of the former cluster. Then ");
         text.append(dirs.size() == 1 ? "start this one" : "copy each directory to its machine, and start all");
-        text.append(", with your flags for addresses and TLS:\n");
+        text.append(", with your flags for addresses and TLS, and with --wal-dir if you gave one:\n");
         dirs.forEach((name, dir) -> text.append("  pharos --name " + name + " --data-dir " + dir
                 + " --initial-advertise-peer-urls " + NewCluster.peerUrls(members, name) + "\n"));
         return text + (dirs.size() == 1 ? NewCluster.howToGrow(members) : "");

@@ -8,8 +8,10 @@ import dev.pharos.cli.backup.StoreImage;
 import dev.pharos.cli.backup.archive.WorkFolder;
 import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.runtime.Confirmation;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.cli.text.ShellWords;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
@@ -104,7 +106,7 @@ final class ClusterOperations implements AutoCloseable {
         if (names.isEmpty()) {
             say("The web console is at " + members.get(0).clientUrl() + "/ui/");
             say("To point etcdctl and the other clients at this cluster, run: . "
-                    + ClusterFolder.quote(folder.variables().toString()));
+                    + ShellWords.quote(folder.variables().toString()));
         }
     }
 
@@ -114,7 +116,8 @@ final class ClusterOperations implements AutoCloseable {
 
     private static int count(String word) {
         if (!word.matches("[1-" + MAX_MEMBERS + "]")) {
-            throw new IllegalArgumentException("a cluster has 1 to " + MAX_MEMBERS + " members, not " + word);
+            throw ExitException.badArguments(
+                    ByteText.ofUnicode("a cluster has 1 to " + MAX_MEMBERS + " members, not " + word));
         }
         return Integer.parseInt(word);
     }
@@ -144,8 +147,8 @@ final class ClusterOperations implements AutoCloseable {
     void join(List<String> words) throws IOException, InterruptedException {
         String contact = words.get(0);
         if (!contact.matches("(http://)?[^/:]+:[0-9]+")) {
-            throw new IllegalArgumentException(
-                    "join needs the HOST:PORT at which clients reach a member, not " + contact);
+            throw ExitException.badArguments(
+                    ByteText.ofUnicode("join needs the HOST:PORT at which clients reach a member, not " + contact));
         }
         if (calls.knownMembers(contact).isEmpty()) {
             throw new IllegalStateException(
@@ -166,6 +169,13 @@ final class ClusterOperations implements AutoCloseable {
                 && !Files.exists(known.get().data())) {
             enter(contact.isPresent() ? contact.get() : calls.findContact(name), known.get(), isLearner);
         } else if (known.isPresent()) {
+            if (contact.isPresent()
+                    && calls.members(contact.get()).stream()
+                            .noneMatch(other ->
+                                    other.getPeerURLsList().contains(known.get().peerUrl()))) {
+                throw refusal("has a member " + name
+                        + " that belongs to another cluster; choose another name, or another --dir");
+            }
             processes.start(named(List.of(name)));
             if (!isLearner) {
                 promote(contact.isPresent() ? contact.get() : calls.findContact(name), name);
@@ -327,7 +337,7 @@ final class ClusterOperations implements AutoCloseable {
             if (arguments.isTrue(Confirmation.DRY_RUN.name())) {
                 return;
             }
-            Confirmation.require(command, "Stop all members, and build them anew from that one?");
+            Confirmation.require(command, "This stops all members and rebuilds them from that data. Continue?");
             processes.stop(running);
             succeed(recovery.rebuild(survivor));
         }
@@ -364,6 +374,12 @@ final class ClusterOperations implements AutoCloseable {
     void status() throws IOException, InterruptedException {
         ClusterStatus status = ClusterStatus.of(folder.members(), calls);
         command.out().line(ByteText.ofUnicode(CommonFlags.isJsonOutput(arguments) ? status.json() : status.table()));
+        long running = folder.members().stream().filter(LocalMember::isAwake).count();
+        if (2 * running <= folder.members().size() && !status.knowsLeader()) {
+            throw refusal("cannot serve: " + running + " of its "
+                    + folder.members().size() + " members are running. Use pharos cluster start."
+                    + " If most members of the cluster are lost permanently," + " see docs/operate/recovery.md");
+        }
     }
 
     void endpoints() throws IOException {

@@ -104,6 +104,12 @@ final class ClusterStatus {
         return status.getLeader() == status.getHeader().getMemberId() ? "leader" : "follower";
     }
 
+    boolean knowsLeader() {
+        return rows.asList().stream()
+                .map(row -> row.getAsJsonObject().get("role"))
+                .anyMatch(role -> role != null && role.getAsString().matches("leader|follower"));
+    }
+
     String json() {
         return rows.toString();
     }

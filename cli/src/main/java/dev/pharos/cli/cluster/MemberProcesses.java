@@ -61,8 +61,8 @@ final class MemberProcesses {
         if (!started.isEmpty()) {
             out.accept("starting " + started.stream().map(LocalMember::name).collect(Collectors.joining(", ")));
         }
-        for (LocalMember member : started) {
-            if (!ClusterCalls.await(wait, () -> allRun(started) && calls.serves(member))) {
+        for (LocalMember member : members) {
+            if (!ClusterCalls.await(wait, () -> allRun(members) && calls.serves(member))) {
                 throw new IllegalStateException(member.name() + " does not serve after " + GoDuration.format(wait)
                         + "; it needs a majority of the members. Its log is " + member.log());
             }

@@ -11,33 +11,35 @@ import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Endpoint;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.internal.budget.Quota.Kind;
 import dev.pharos.wire.internal.budget.Quota.Limit;
 import dev.pharos.wire.internal.budget.Quota.Subject;
+import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
 import dev.pharos.wire.value.Bytes;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The commands of {@code pharos quota}. */
 public final class QuotaCommands {
     private static final String SUBJECT = "user NAME | prefix PREFIX | address IP";
-
-    /** Half of the leases that a member names at once. */
-    private static final int MIN_BATCH = 100;
 
     private QuotaCommands() {}
 
@@ -115,7 +117,9 @@ public final class QuotaCommands {
             } else {
                 kv.put(Put.of(
                         subject.key(),
-                        Bytes.fromUtf8(new Quota(subject, limits).toJson().toString())));
+                        Bytes.fromUtf8(ExitException.checkingArguments(() -> new Quota(subject, limits))
+                                .toJson()
+                                .toString())));
             }
             print(context, read(context));
         }
@@ -127,10 +131,8 @@ public final class QuotaCommands {
                     ? OptionalLong.empty()
                     : OptionalLong.of(isSize(limit) ? ByteSizes.parse(text) : Long.parseLong(text));
         } catch (ArithmeticException | NumberFormatException malformed) {
-            throw new IllegalArgumentException(
-                    "--" + limit.label() + " takes " + (isSize(limit) ? "a size such as 10MiB" : "a whole number")
-                            + " or none, not \"" + text + "\"",
-                    malformed);
+            throw ExitException.badArguments("--" + limit.label() + " takes "
+                    + (isSize(limit) ? "a size such as 10MiB" : "a whole number") + " or none, not \"" + text + "\"");
         }
     }
 
@@ -155,45 +157,73 @@ public final class QuotaCommands {
             throw ExitException.badArguments("this revokes all leases without keys of a user or an address, which"
                     + " pharos top shows as UNUSED; stop its programs, and add --yes");
         }
-        long revoked = 0;
         ProgressLine progress = command.progress();
+        Set<String> revoked = new HashSet<>();
+        List<String> failures = new ArrayList<>();
         // Only the member that granted a lease knows its address.
         try (ServicesContext context = ServicesContext.connect(command)) {
             for (Endpoint endpoint : context.client().endpoints()) {
                 try (Client member = context.client().forEndpoint(endpoint)) {
-                    revoked += clean(subject, new ConsolePages(member, context.timeout()), progress);
+                    clean(subject, new ConsolePages(member, context.timeout()), revoked, progress)
+                            .ifPresent(failures::add);
                 } catch (CallFailedException failure) {
-                    context.warn("skipping " + endpoint + ": " + failure.getMessage());
+                    failures.add(endpoint + ": " + failure.getMessage());
                 }
             }
             progress.clear();
-            long count = revoked;
+            if (subject.kind() == Kind.ADDRESS
+                    && failures.isEmpty()
+                    && countMembers(context) > context.client().endpoints().size()) {
+                failures.add(
+                        "only the member that granted a lease knows its address, so name all members in --endpoints");
+            }
             context.print(
-                    () -> "Revoked " + count + " leases.\n", () -> new Gson().toJsonTree(Map.of("revoked", count)));
+                    () -> "Revoked " + revoked.size() + " leases.\n",
+                    () -> new Gson().toJsonTree(Map.of("revoked", revoked.size())));
+        }
+        if (!failures.isEmpty()) {
+            throw new IllegalStateException("some leases may be left: " + String.join("; ", failures));
         }
     }
 
-    private static long clean(Subject subject, ConsolePages pages, ProgressLine progress) throws InterruptedException {
+    private static int countMembers(ServicesContext context) {
+        return Futures.await(context.client()
+                        .rpc()
+                        .cluster()
+                        .list(MemberListRequest.getDefaultInstance(), context.timeout()))
+                .getMembersCount();
+    }
+
+    /** Revokes as many leases as the member counts at the start, and returns a problem if more have appeared since. */
+    private static Optional<String> clean(
+            Subject subject, ConsolePages pages, Set<String> revoked, ProgressLine progress)
+            throws InterruptedException {
         Map<String, String> owner =
                 Map.of(subject.kind().label(), subject.name().toUtf8());
-        long revoked = 0;
-        while (true) {
-            List<CompletableFuture<Integer>> revokes =
-                    ConsolePages.strings(pages.get("quotas", owner), "unusedLeases").stream()
-                            .map(id -> pages.client()
-                                    .leases()
-                                    .async()
-                                    .revoke(Long.parseUnsignedLong(id, 16))
-                                    .handle((done, gone) -> gone == null ? 1 : 0))
-                            .toList();
-            int count = revokes.stream().mapToInt(CompletableFuture::join).sum();
-            revoked += count;
-            progress.show("revoked " + revoked + " leases");
-            // A client that still leaks would keep this going.
-            if (count < MIN_BATCH) {
-                return revoked;
+        JsonObject page = pages.get("quotas", owner);
+        long left = page.get("unusedLeaseCount").getAsLong();
+        for (List<String> ids = ConsolePages.strings(page, "unusedLeases");
+                !ids.isEmpty();
+                ids = ConsolePages.strings(pages.get("quotas", owner), "unusedLeases")) {
+            if (left <= 0) {
+                return Optional.of(subject + " still creates leases without keys. Stop it, and run this again");
             }
+            left -= ids.size();
+            List<CompletableFuture<?>> revokes = new ArrayList<>();
+            ids.forEach(id -> revokes.add(pages.client().leases().async().revoke(Long.parseUnsignedLong(id, 16))));
+            for (int i = 0; i < ids.size(); i++) {
+                try {
+                    Futures.await(revokes.get(i));
+                    revoked.add(ids.get(i));
+                } catch (CallFailedException failure) {
+                    if (!failure.is(EtcdError.LEASE_NOT_FOUND)) {
+                        throw failure;
+                    }
+                }
+            }
+            progress.show("revoked " + revoked.size() + " leases");
         }
+        return Optional.empty();
     }
 
     private static void list(RunningCommand command) throws InterruptedException {

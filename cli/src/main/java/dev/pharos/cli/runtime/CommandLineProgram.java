@@ -53,13 +53,16 @@ public abstract class CommandLineProgram {
 
     protected final int run(Command command, ParsedArguments arguments) throws InterruptedException {
         try (RunningCommand runningCommand = new RunningCommand(arguments, processContext, out, err)) {
-            int status = ExitCode.SUCCESS.number();
+            int status = ExitCode.ERROR.number();
             try {
                 command.run(runningCommand);
+                status = ExitCode.SUCCESS.number();
             } catch (RuntimeException failure) {
                 status = report(failure, command, runningCommand);
+            } finally {
+                // A command that listens for signals keeps the JVM from ending until it has a status.
+                runningCommand.finish(status);
             }
-            runningCommand.finish(status);
             return status;
         }
     }

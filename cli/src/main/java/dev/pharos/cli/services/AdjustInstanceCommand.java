@@ -6,8 +6,10 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.registry.InstanceRecord;
+import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.registry.InstanceOverride;
 import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import java.util.Optional;
  * command changes only its own part of the override, but {@code --for} applies to the whole override.
  */
 public final class AdjustInstanceCommand implements Command {
+    private static final Optional<InstanceStatus> DRAINING = Optional.of(InstanceStatus.DRAINING);
     private static final Flag FOR =
             Flag.duration("for", "0s", "remove the override after this time; 0s keeps it until a reset");
     private static final Flag REASON = Flag.string("reason", "", "a note for your colleagues, shown by list and show");
@@ -82,28 +85,46 @@ public final class AdjustInstanceCommand implements Command {
         Optional<Integer> weight = status.isPresent() ? Optional.empty() : Optional.of(parseWeight(positional.get(2)));
         String reason = ServicesContext.optionalString(command, "reason").orElse("");
         Optional<Duration> time = parseDuration(command);
-        InstanceOverride override = new InstanceOverride(status, weight, reason);
+        InstanceOverride override = ExitException.checkingArguments(() -> new InstanceOverride(status, weight, reason));
         try (ServicesContext context = ServicesContext.open(command)) {
-            boolean isChange = command.arguments().isTrue("ahead")
-                    || !isDraining(context.instance(positional.get(0), positional.get(1)));
-            long revision = time.isPresent()
-                    ? context.admin().override(positional.get(0), positional.get(1), override, time.get())
-                    : context.admin().override(positional.get(0), positional.get(1), override);
-            InstanceStatusPrinter.print(context, positional.get(0), positional.get(1));
-            if (isChange && status.equals(Optional.of(InstanceStatus.DRAINING))) {
-                Duration timeout = command.arguments().duration(WAIT.name());
-                if (!timeout.isZero()) {
-                    FollowerSyncWait.await(context, positional.get(0), revision, timeout);
-                }
+            String service = positional.get(0);
+            String id = positional.get(1);
+            Optional<KeyValue> stored = context.client().kv().get(context.overrideKey(service, id));
+            Optional<InstanceRecord> before =
+                    command.arguments().isTrue("ahead") ? Optional.empty() : Optional.of(context.instance(service, id));
+            // Followers acknowledge only the change that starts a drain, so a repeated command waits for that one.
+            Optional<KeyValue> earlierDrain = stored.filter(pair -> before.flatMap(InstanceRecord::override)
+                    .flatMap(InstanceOverride::status)
+                    .equals(DRAINING));
+            boolean isRepeat = earlierDrain.filter(pair -> pair.lease() == 0).isPresent()
+                    && time.isEmpty()
+                    && status.equals(DRAINING)
+                    && before.flatMap(InstanceRecord::override)
+                            .map(InstanceOverride::reason)
+                            .equals(Optional.of(reason));
+            long revision =
+                    isRepeat ? earlierDrain.orElseThrow().modRevision() : write(context, service, id, override, time);
+            InstanceStatusPrinter.print(context, service, id);
+            boolean drainsItself = before.flatMap(InstanceRecord::reported)
+                    .map(ServiceInstance::status)
+                    .equals(DRAINING);
+            if (status.equals(DRAINING)
+                    && !drainsItself
+                    && !command.arguments().duration(WAIT.name()).isZero()) {
+                FollowerSyncWait.await(
+                        context,
+                        service,
+                        earlierDrain.map(KeyValue::modRevision).orElse(revision),
+                        command.arguments().duration(WAIT.name()));
             }
         }
     }
 
-    /** Programs that follow the service don't acknowledge a drain again if the instance is already draining. */
-    private static boolean isDraining(InstanceRecord record) {
-        return record.instance()
-                .filter(one -> one.status() == InstanceStatus.DRAINING)
-                .isPresent();
+    private static long write(
+            ServicesContext context, String service, String id, InstanceOverride override, Optional<Duration> time) {
+        return time.isPresent()
+                ? context.admin().override(service, id, override, time.get())
+                : context.admin().override(service, id, override);
     }
 
     private static int parseWeight(String text) {

@@ -77,7 +77,8 @@ public final class GrantServiceCommand implements Command {
             throw ExitException.badArguments("--no-password and --" + PASSWORD_FILE + " exclude each other");
         }
         try (ServicesContext context = ServicesContext.open(command)) {
-            Map<String, Permission.Type> grants = grants(command, context.keys(), name, calls);
+            Map<String, Permission.Type> grants =
+                    ExitException.checkingArguments(() -> grants(command, context.keys(), name, calls));
             AuthRpc auth = context.client().rpc().auth();
             List<Permission> permissions = createRole(auth, name, grants, context.timeout());
             Optional<String> password = createUser(command, context, name);

@@ -2,6 +2,7 @@ package dev.pharos.cli.services;
 
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import java.util.List;
 
@@ -16,7 +17,8 @@ public final class ResetInstanceCommand implements Command {
     public void run(RunningCommand command) throws InterruptedException {
         List<String> positional = ServicesContext.positional(command, 2, 2);
         try (ServicesContext context = ServicesContext.open(command)) {
-            if (!context.admin().clearOverride(positional.get(0), positional.get(1))) {
+            if (!ExitException.checkingArguments(
+                    () -> context.admin().clearOverride(positional.get(0), positional.get(1)))) {
                 // Fails if there is no such instance either, which is probably a typing error.
                 context.instance(positional.get(0), positional.get(1));
             }

@@ -7,6 +7,7 @@ import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.output.RegistryJson;
 import dev.pharos.cli.services.output.ServiceFormatter;
 import dev.pharos.cli.services.registry.ServiceRecord;
+import dev.pharos.cli.text.ByteText;
 import dev.pharos.wire.registry.FailoverPolicy;
 import dev.pharos.wire.registry.ServiceSettings;
 import java.util.LinkedHashMap;
@@ -31,7 +32,7 @@ public final class ServiceSettingsCommand implements Command {
         changes.forEach((name, value) -> FailoverPolicy.findFlaw(name, value)
                 .filter(flaw -> !value.isEmpty())
                 .ifPresent(flaw -> {
-                    throw new IllegalArgumentException(flaw);
+                    throw ExitException.badArguments(ByteText.ofUnicode(flaw));
                 }));
         try (ServicesContext context = ServicesContext.open(command)) {
             if (!changes.isEmpty()) {

@@ -15,6 +15,7 @@ import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.discovery.catalog.SelfPreservationOptions;
 import dev.pharos.discovery.catalog.ServiceCatalog;
 import dev.pharos.wire.registry.FailoverPolicy;
@@ -165,9 +166,19 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
     /** Sets or removes the setting of the drain, and returns the names of these services. */
     private static List<String> setDrained(ServicesContext context, List<ServiceRecord> services, String value) {
         List<String> names = services.stream().map(ServiceRecord::name).toList();
-        names.forEach(name -> context.admin()
-                .updateSettings(
-                        name, before -> ServiceSettingsCommand.merge(before, Map.of(FailoverPolicy.DRAINED, value))));
+        for (int done = 0; done < names.size(); done++) {
+            try {
+                context.admin()
+                        .updateSettings(
+                                names.get(done),
+                                before -> ServiceSettingsCommand.merge(before, Map.of(FailoverPolicy.DRAINED, value)));
+            } catch (CallFailedException failure) {
+                throw new IllegalStateException(
+                        "only " + done + " of " + names.size() + " services were changed, so run this again: "
+                                + failure.getMessage(),
+                        failure);
+            }
+        }
         return names;
     }
 
@@ -205,13 +216,14 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
         Operation link = prefix.isEmpty()
                 ? Delete.prefix(site.linkPrefix())
                 : Txn.of(Delete.key(site.reportKey(prefix)), Delete.key(site.checkpointPrefix() + prefix));
-        if (!kv.commit(Txn.when(hasNoAgent)
-                        .then(deletions(site, prefix, links(context)))
-                        .then(link))
-                .succeeded()) {
+        Operation[] deletions = deletions(site, prefix, links(context));
+        if (!kv.commit(Txn.when(hasNoAgent).then(deletions).then(link)).succeeded()) {
             throw ExitException.error("an agent has just begun to write " + copy + "; nothing was deleted");
         }
-        print(context, "Removed", List.of(copy));
+        print(
+                context,
+                deletions.length == 0 ? "Removed only the link, because another one also copies" : "Removed",
+                List.of(copy));
     }
 
     /** Deletes the copy of a prefix, except for what the links for a wider or a narrower one have. */
@@ -233,7 +245,8 @@ public record SitesCommand(CommandSyntax syntax, Action action) implements Comma
     }
 
     private static SiteKeys importedSite(RunningCommand command, ServicesContext context) {
-        SiteKeys site = new SiteKeys(ServicesContext.positional(command, 1, 1).get(0));
+        SiteKeys site = ExitException.checkingArguments(
+                () -> new SiteKeys(ServicesContext.positional(command, 1, 1).get(0)));
         if (links(context).stream().noneMatch(link -> link.site().equals(site.site()))) {
             throw new IllegalStateException("this cluster has no link from a site " + site.site()
                     + "; run the command in the site that imports it, and see: pharos sites list");

@@ -3,6 +3,7 @@ package dev.pharos.cli.services;
 import com.google.gson.JsonObject;
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.ShutdownSignals;
 import dev.pharos.cli.services.output.InstanceChange;
@@ -40,7 +41,7 @@ public final class WatchServicesCommand implements Command {
         try (ServicesContext context = ServicesContext.open(command)) {
             String prefix = positional.isEmpty()
                     ? context.keys().rootPrefix()
-                    : context.keys().servicePrefix(positional.get(0));
+                    : ExitException.checkingArguments(() -> context.keys().servicePrefix(positional.get(0)));
             // The catalog would wait out a wrong address, password or grant. One read reports them.
             context.client().kv().withTimeout(context.timeout()).get(prefix);
             ShutdownSignals signals = command.signals();

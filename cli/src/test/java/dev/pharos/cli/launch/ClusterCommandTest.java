@@ -119,6 +119,7 @@ class ClusterCommandTest {
             assertThat(shell.status()).extracting(Row::pid).doesNotContainAnyElementsOf(before);
             done(shell.run("pause", "m3"));
             done(shell.run("stop"));
+            assertThat(shell.run("status").exitCode()).isOne();
         }
     }
 

@@ -83,6 +83,16 @@ final class FileOptions {
         return StateFolder.open(stateFolder(), generations);
     }
 
+    /** Returns the state for a command that makes no sense without an earlier run. */
+    StateFolder usedState() throws IOException {
+        StateFolder state = state();
+        if (state.generationStore().all().isEmpty() && state.rejected().all().isEmpty()) {
+            throw new IllegalStateException(
+                    "there are no generations in " + state + "; give the --home of the running haproxy-template");
+        }
+        return state;
+    }
+
     /** Returns the files with the last known state of the registry; they may not exist. */
     RegistryCacheFiles cacheFiles() {
         return new RegistryCacheFiles(StateFolder.registry(stateFolder()));

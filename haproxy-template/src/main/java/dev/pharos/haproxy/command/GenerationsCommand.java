@@ -20,7 +20,7 @@ final class GenerationsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
-        StateFolder state = options.files.state();
+        StateFolder state = options.files.usedState();
         state.generationStore().all().forEach(one -> out.println(line(one)));
         if (!state.rejected().all().isEmpty()) {
             out.println("refused:");

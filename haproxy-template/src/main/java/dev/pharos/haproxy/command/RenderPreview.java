@@ -53,6 +53,12 @@ final class RenderPreview implements AutoCloseable {
                 RegistrySnapshot snapshot = registry.snapshot();
                 RenderResult renderResult = renderer.render(snapshot);
                 if (renderResult.isComplete()) {
+                    if (!registry.catalog().isReady()) {
+                        System.getLogger(RenderPreview.class.getName())
+                                .log(
+                                        System.Logger.Level.WARNING,
+                                        "the registry has not answered, so this is based on the saved copy");
+                    }
                     return new Preview(snapshot, renderResult);
                 }
                 registry.follow(renderResult.wanted());

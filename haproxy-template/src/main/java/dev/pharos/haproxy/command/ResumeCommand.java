@@ -11,7 +11,7 @@ final class ResumeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        options.files.state().unpin();
+        options.files.usedState().unpin();
         return 0;
     }
 }

@@ -36,6 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 @Command(name = "run", description = "Follows the registry until it is stopped.")
@@ -120,10 +121,16 @@ final class RunCommand implements Callable<Integer> {
 
     private int follow() throws IOException, InterruptedException {
         if (once && options.program.exec != null) {
-            throw new IllegalArgumentException("--once would leave HAProxy without --exec to look after it");
+            throw new ParameterException(
+                    spec.commandLine(), "--once would leave HAProxy without --exec to look after it");
+        }
+        if (once && !hook.isBlank()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--hook does not run with --once; run your command after this one");
         }
         if (publishedName != null && (once || publishedName.isEmpty() || publishedName.contains("/"))) {
-            throw new IllegalArgumentException(
+            throw new ParameterException(
+                    spec.commandLine(),
                     "--publish needs a name without a slash, such as lb-1, and can't be used with --once");
         }
         StateFolder state = options.files.state();
@@ -158,7 +165,7 @@ final class RunCommand implements Callable<Integer> {
             SyncPipeline pipeline = options.delivery(target);
             Synchronizer synchronizer = new Synchronizer(registry, pipeline, state, syncStatus);
             if (once) {
-                return runOnce(debouncer, synchronizer, syncStatus);
+                return runOnce(debouncer, synchronizer, syncStatus, registry.catalog());
             }
             registry.enableDrainAcks();
             Optional<GenerationPublisher> publisher = Optional.ofNullable(publishedName)
@@ -191,12 +198,14 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private int runOnce(Debouncer debouncer, Synchronizer synchronizer, SyncStatus syncStatus)
+    /** A configuration from the saved copy of the registry is applied, but it does not count as success. */
+    private int runOnce(Debouncer debouncer, Synchronizer synchronizer, SyncStatus syncStatus, ServiceCatalog catalog)
             throws InterruptedException {
         long end = System.nanoTime() + options.timeout.toNanos();
         while (System.nanoTime() < end) {
+            boolean isCurrent = catalog.isReady();
             RoundResult result = synchronizer.round();
-            if (result == RoundResult.WELL || result == RoundResult.FAILED) {
+            if ((result == RoundResult.WELL && isCurrent) || result == RoundResult.FAILED) {
                 return result == RoundResult.WELL ? 0 : 1;
             }
             debouncer.listen(Duration.ofMillis(200));
@@ -221,13 +230,13 @@ final class RunCommand implements Callable<Integer> {
         }
     }
 
-    private static InetSocketAddress address(String text) {
+    private InetSocketAddress address(String text) {
         int colon = text.lastIndexOf(':');
         String host = colon > 0 ? text.substring(0, colon) : "127.0.0.1";
         try {
             return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
         } catch (IllegalArgumentException unfit) {
-            throw new IllegalArgumentException("--status is HOST:PORT, not " + text, unfit);
+            throw new ParameterException(spec.commandLine(), "--status is HOST:PORT, not " + text, unfit);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pharos.cli.v2.migration;
 
 import dev.pharos.cli.output.ProgressLine;
+import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.runtime.ShutdownSignals;
 import dev.pharos.cli.v2.client.V2CallException;
@@ -72,7 +73,14 @@ final class TreeMigration {
                 followUntilSignal();
                 graceMillis = 0;
             }
-            copyAll(Optional.empty());
+            List<String> missing = copyAll(Optional.empty());
+            // With --watch or --prune, a hidden key may have been deleted on purpose.
+            if (!missing.isEmpty()
+                    && !command.arguments().isTrue("watch")
+                    && !command.arguments().isTrue("prune")) {
+                throw ExitException.error(
+                        "all other keys were handled, but check --hidden: v2 has no " + String.join(", ", missing));
+            }
         } finally {
             progress.clear();
         }
@@ -163,7 +171,9 @@ final class TreeMigration {
         }
     }
 
-    private void copyAll(Optional<MigrationWatches> watches) throws InterruptedException {
+    /** Returns the hidden paths that do not exist. */
+    private List<String> copyAll(Optional<MigrationWatches> watches) throws InterruptedException {
+        List<String> missing = new ArrayList<>();
         listedKeys = 0;
         target.resetCounts();
         for (VisibleTree tree : trees) {
@@ -172,9 +182,11 @@ final class TreeMigration {
                     tree, tree.root(), index -> watches.ifPresent(started -> started.start(source, tree, index)));
             if (!exists) {
                 note("v2 has no hidden key or directory " + tree.root());
+                missing.add(tree.root());
             }
         }
         target.finishComparison(trees, listedKeys);
+        return missing;
     }
 
     /** Copies what is at and below a path, in all trees. */
