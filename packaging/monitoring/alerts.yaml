@@ -87,7 +87,7 @@ groups:
       - alert: PharosDiskFilling
         expr: |
           pharos_disk_free_bytes < clamp_max(pharos_disk_size_bytes / 4, 2^30)
-          or (predict_linear(pharos_disk_free_bytes[30m], 4 * 3600) < 0
+          or (pharos_disk_free_bytes < 8 * (pharos_disk_free_bytes offset 30m - pharos_disk_free_bytes)
             and pharos_disk_free_bytes < pharos_disk_size_bytes / 2)
         for: 5m
         labels: {severity: warning}
