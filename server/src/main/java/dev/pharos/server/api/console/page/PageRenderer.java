@@ -1,5 +1,6 @@
 package dev.pharos.server.api.console.page;
 
+import dev.pharos.kvstore.cluster.ClusterMember;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.kvstore.operations.MemberContext;
 import dev.pharos.server.api.console.cluster.ClusterMonitor;
@@ -135,19 +136,25 @@ public final class PageRenderer {
         return new JsonObjectBuilder()
                 .with("time", System.currentTimeMillis())
                 .with("member", cluster.nameOf(sources.member().memberId()))
-                .with(
-                        "otherUrls",
-                        cluster.members().stream()
-                                .filter(member ->
-                                        member.id() != sources.member().memberId()
-                                                && !cluster.unreachable().contains(member.id()))
-                                .flatMap(member -> member.clientUrls().stream().limit(1))
-                                .toList())
+                .with("otherUrls", otherUrls(cluster))
                 .with("revision", view.revision())
                 .with("oldestRevision", Math.max(1, view.compactRevision()))
                 .with("hasLeader", cluster.leader() != 0)
                 .with("problems", problems.size())
                 .with("isCritical", problems.stream().anyMatch(ClusterProblem::isCritical));
+    }
+
+    /** A member that reaches no other one may itself be cut off, so it then names them all. */
+    private List<String> otherUrls(ClusterSnapshot cluster) {
+        List<ClusterMember> others = cluster.members().stream()
+                .filter(member -> member.id() != sources.member().memberId())
+                .toList();
+        boolean isAlone =
+                others.stream().allMatch(member -> cluster.unreachable().contains(member.id()));
+        return others.stream()
+                .filter(member -> isAlone || !cluster.unreachable().contains(member.id()))
+                .flatMap(member -> member.clientUrls().stream().limit(1))
+                .toList();
     }
 
     /**
