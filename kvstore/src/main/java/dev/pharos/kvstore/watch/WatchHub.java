@@ -21,7 +21,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,7 +52,9 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
     private final WatchEngine engine;
     private final Thread thread;
     private final AtomicInteger streams = new AtomicInteger();
-    private final AtomicBoolean failed = new AtomicBoolean();
+
+    /** Only the hub's thread uses this field. */
+    private boolean failed;
 
     private volatile long returnedAt;
 
@@ -219,7 +220,8 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
                 try {
                     job.run();
                 } catch (RuntimeException | Error failure) {
-                    fail(failure);
+                    // A closed hub drops this task. Nobody needs the result then, and the store may be closed too.
+                    postToHub(() -> fail(failure));
                 }
             });
         } catch (RejectedExecutionException closing) {
@@ -234,7 +236,8 @@ public final class WatchHub implements ChangeBatchListener, AutoCloseable {
 
     private void fail(Throwable failure) {
         tasks.close();
-        if (failed.compareAndSet(false, true)) {
+        if (!failed) {
+            failed = true;
             context.onFailure().accept(failure);
         }
     }

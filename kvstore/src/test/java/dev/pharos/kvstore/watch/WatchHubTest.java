@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -170,7 +171,40 @@ class WatchHubTest {
 
     @Test
     void an_unreadable_history_stops_the_hub_and_is_reported() {
-        EventHistory broken = new EventHistory() {
+        EventHistory broken = unreadable(() -> new IllegalStateException("the disk is broken"));
+        try (WatchHub hub = start(broken, WatchHubOptions.defaults())) {
+            RecordingSink sink = RecordingSink.open();
+            WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
+            stream.create(WatchEngineHarness.since(2, WatchEngineHarness.key("a")));
+            Await.until(() -> sink.end().isPresent());
+            Await.until(() -> !failures.isEmpty());
+            assertThat(failures).hasSize(1);
+            assertThat(failures.get(0)).hasMessage("the disk is broken");
+        }
+    }
+
+    @Test
+    void a_read_that_fails_after_the_hub_was_closed_is_not_reported() throws InterruptedException {
+        CompletableFuture<Thread> reader = new CompletableFuture<>();
+        CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
+        EventHistory slow = unreadable(() -> {
+            reader.complete(Thread.currentThread());
+            return failure.join();
+        });
+        try (WatchHub hub = start(slow, WatchHubOptions.defaults())) {
+            hub.openStream(RecordingSink.open(), WatchStreamOptions.defaults())
+                    .create(WatchEngineHarness.since(2, WatchEngineHarness.key("a")));
+            reader.join();
+        }
+
+        failure.complete(new IllegalStateException("the store is closed"));
+        reader.join().join();
+
+        assertThat(failures).isEmpty();
+    }
+
+    private static EventHistory unreadable(Supplier<RuntimeException> failure) {
+        return new EventHistory() {
             @Override
             public long revision() {
                 return 10;
@@ -183,7 +217,7 @@ class WatchHubTest {
 
             @Override
             public Page read(long fromRevision, int maxEvents, long maxBytes) {
-                throw new IllegalStateException("the disk is broken");
+                throw failure.get();
             }
 
             @Override
@@ -191,15 +225,6 @@ class WatchHubTest {
                 return Optional.empty();
             }
         };
-        try (WatchHub hub = start(broken, WatchHubOptions.defaults())) {
-            RecordingSink sink = RecordingSink.open();
-            WatchStreamHandle stream = hub.openStream(sink, WatchStreamOptions.defaults());
-            stream.create(WatchEngineHarness.since(2, WatchEngineHarness.key("a")));
-            Await.until(() -> sink.end().isPresent());
-            Await.until(() -> !failures.isEmpty());
-            assertThat(failures).hasSize(1);
-            assertThat(failures.get(0)).hasMessage("the disk is broken");
-        }
     }
 
     @Test
