@@ -27,7 +27,6 @@ public final class AgentMain {
     private AgentMain() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-
         // Consul's checks may set this header.
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host,connection");
         configureLog();
@@ -60,13 +59,11 @@ public final class AgentMain {
         }
     }
 
-    /** The client's hints name its Java options, and gRPC adds a stack trace to what the client reports anyway. */
+    /** gRPC would only add a stack trace to what the client reports anyway. */
     private static void configureLog() {
         GRPC_LOG.setLevel(Level.SEVERE);
-        ProgramLog.install(text -> text.replace("TlsOptions.caCertificates", "--cacert")
-                .replace("TlsOptions.certificate", "--cert and --key")
-                .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints")
-                .replace("the client's credentials", "--user and --password-file, or the token of a registration"));
+        ProgramLog.install(text ->
+                text.replace("the client's credentials", "--user and --password-file, or the token of a registration"));
     }
 
     private static void exit(int status, FileDescriptor stream, String message) {

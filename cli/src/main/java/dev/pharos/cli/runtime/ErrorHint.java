@@ -2,6 +2,7 @@ package dev.pharos.cli.runtime;
 
 import dev.pharos.cli.arguments.ParsedArguments;
 import dev.pharos.cli.text.ByteText;
+import dev.pharos.client.internal.program.ProgramLog;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.wire.error.EtcdError;
 import java.util.Map;
@@ -13,13 +14,6 @@ public final class ErrorHint {
     /** The permission that a command needs, for commands whose first argument is a key. */
     private static final Map<String, String> PERMISSIONS =
             Map.of("get", "read", "watch", "read", "put", "write", "del", "write");
-
-    /** Replaces advice of the client library, which is for programmers, by flags of this program. */
-    private static final Map<String, String> OPTIONS_TO_FLAGS = Map.of(
-            "start the server, or correct the port", "start a server there, or set --endpoints",
-            "TlsOptions.caCertificates", "--cacert",
-            "TlsOptions.certificate", "--cert and --key",
-            "TlsOptions.serverName", "use the host name of its certificate in --endpoints");
 
     private ErrorHint() {}
 
@@ -64,10 +58,7 @@ public final class ErrorHint {
     }
 
     private static String connectionHint(String circumstances) {
-        String text = ByteText.ofUnicode(circumstances);
-        for (Map.Entry<String, String> flag : OPTIONS_TO_FLAGS.entrySet()) {
-            text = text.replace(flag.getKey(), flag.getValue());
-        }
+        String text = ProgramLog.namingFlags(ByteText.ofUnicode(circumstances));
         return text.contains("--endpoints") || text.contains("--cert")
                 ? text
                 : text + ". Check --endpoints, or raise --command-timeout.";

@@ -11,6 +11,14 @@ import java.util.logging.SimpleFormatter;
 public final class ProgramLog {
     private ProgramLog() {}
 
+    /** Replaces the Java options that the client's error messages recommend with the flags of our programs. */
+    public static String namingFlags(String message) {
+        return message.replace("start the server, or correct the port", "start a server there, or set --endpoints")
+                .replace("TlsOptions.caCertificates", "--cacert")
+                .replace("TlsOptions.certificate", "--cert and --key")
+                .replace("TlsOptions.serverName", "use the host name of its certificate in --endpoints");
+    }
+
     /**
      * Sets the format, unless the user has chosen one. Control characters are replaced, and the further lines of a
      * message are indented, so that no text from the registry can pass for an entry of its own.
@@ -25,8 +33,9 @@ public final class ProgramLog {
                 handler.setFormatter(new SimpleFormatter() {
                     @Override
                     public String format(LogRecord entry) {
-                        String text = TerminalText.lines(
-                                rewording.apply(super.format(entry)).stripTrailing());
+                        String text = TerminalText.lines(rewording
+                                .apply(namingFlags(super.format(entry)))
+                                .stripTrailing());
                         return text.replace("\n", "\n  ") + "\n";
                     }
                 });
