@@ -50,7 +50,7 @@ public record CheckPolicy(List<HostAndPort> allowed) {
      * @param ownHost the address of the instance
      * @param nodeHost the address of this machine. An instance that has it may also be checked over loopback
      */
-    Optional<String> objection(CheckDefinition.Target target, String ownHost, String nodeHost) {
+    Optional<String> rejectionReason(CheckDefinition.Target target, String ownHost, String nodeHost) {
         if (allows(target.address())) {
             return Optional.empty();
         }

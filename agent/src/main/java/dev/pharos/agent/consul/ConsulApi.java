@@ -85,7 +85,7 @@ public final class ConsulApi implements HttpService.Handler {
         this.local = local;
         this.parked = new ParkedQueries(front.loop());
         front.metrics().add("consul_blocked_queries", "Blocking queries that wait for a change.", parked::size);
-        front.measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
+        front.memory().budget().measure("registrations", AgentMemoryPlan.REGISTRATION_BYTES, local::heapBytes);
         front.onRightsChange(() -> catalogs.values().forEach(IndexedCatalog::raiseAll));
         Future<?> unused = front.loop()
                 .scheduleWithFixedDelay(this::reviewOwners, REVIEW_SECONDS, REVIEW_SECONDS, TimeUnit.SECONDS);

@@ -119,10 +119,7 @@ final class FollowedKeys {
                 .<Selection, Follower>evictionListener(
                         (selection, follower, cause) -> loop.execute(Objects.requireNonNull(follower)::forget))
                 .build();
-        front.measure(
-                "followed-keys",
-                AgentMemoryPlan.FOLLOWED_KEY_BYTES,
-                () -> followers.policy().eviction().orElseThrow().weightedSize().orElseThrow());
+        front.memory().measure("followed-keys", followers);
     }
 
     /** Reads a key and its flags, or a prefix. */

@@ -345,7 +345,7 @@ public final class LocalServices implements AutoCloseable {
 
     private CompletableFuture<?> commit(Entry next) {
         for (CheckDefinition check : next.checks().values()) {
-            check.probe().flatMap(target -> objection(next, target)).ifPresent(reason -> {
+            check.probe().flatMap(target -> rejectionReason(next, target)).ifPresent(reason -> {
                 throw new RefusedException(403, "Permission denied: " + reason);
             });
         }
@@ -362,14 +362,14 @@ public final class LocalServices implements AutoCloseable {
         return new RefusedException(500, "can't save the change in the agent's --data-dir: " + failure);
     }
 
-    private Optional<String> objection(Entry entry, CheckDefinition.Target target) {
+    private Optional<String> rejectionReason(Entry entry, CheckDefinition.Target target) {
         String host = entry.service == null ? "" : entry.service.address().host();
-        return policy.objection(target, host.isEmpty() ? node.address() : host, node.address());
+        return policy.rejectionReason(target, host.isEmpty() ? node.address() : host, node.address());
     }
 
     /** A saved check fails with the reason if the agent was started with a stricter policy. */
     private HealthCheck probeOf(Entry entry, CheckDefinition.Target target) {
-        return objection(entry, target)
+        return rejectionReason(entry, target)
                 .map(reason -> HealthCheck.of("policy", () -> ProbeResult.failing(reason))
                         .withFall(1))
                 .orElseGet(() -> target.check().apply(policy));

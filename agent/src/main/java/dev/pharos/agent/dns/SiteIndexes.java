@@ -121,10 +121,7 @@ public final class SiteIndexes implements AutoCloseable {
 
     /** Declares the metrics of all links of this site, and of where calls go. */
     public void addMetrics(ProgramMetrics metrics) {
-        metrics.addSamples(
-                "service_truncated",
-                "1 for a service whose records exceed its share of the memory.",
-                budget::truncatedServices);
+        budget.addMetrics(metrics);
         metrics.add(
                 "preserved_instances",
                 "Instances in DNS that the registry has lost with many others.",

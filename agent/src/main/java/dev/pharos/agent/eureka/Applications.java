@@ -38,7 +38,7 @@ final class Applications {
 
     private static final int ENTRY_BYTES = 4000;
 
-    /** Escaping can make a text several times as long as its record, so long ones are rendered each time. */
+    /** Escaping can make an instance several times as long as its record, so long instances are rendered each time. */
     private static final int MAX_KEPT_LENGTH = 4096;
 
     /** @param addresses those that an instance may have beside its name; empty for any */
@@ -140,7 +140,7 @@ final class Applications {
     private State state = new State(Map.of(), List.of(), true, 0);
 
     Applications(Front front) {
-        front.measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
+        front.memory().budget().measure("eureka-changes", AgentMemoryPlan.EUREKA_CHANGE_BYTES, changedBytes::get);
         this.view = front.follow(front.registry().site(), this::onChange).orElseThrow();
     }
 

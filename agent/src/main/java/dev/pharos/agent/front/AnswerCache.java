@@ -54,15 +54,7 @@ public final class AnswerCache {
 
     AnswerCache(Executor thread, AgentMemoryPlan memory) {
         this.waitingMemory = memory.waitingAnswers();
-        memory.budget()
-                .measure(
-                        "answer-cache",
-                        AgentMemoryPlan.ANSWER_CACHE_BYTES,
-                        () -> answers.policy()
-                                .eviction()
-                                .orElseThrow()
-                                .weightedSize()
-                                .orElseThrow());
+        memory.measure("answer-cache", answers);
         this.renderer = new FairExecutor(thread, MAX_WAITING);
     }
 

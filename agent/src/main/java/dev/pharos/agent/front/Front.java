@@ -40,7 +40,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -132,9 +131,9 @@ public final class Front implements AutoCloseable {
         return metrics;
     }
 
-    /** Declares a cache of an API as a part of the agent's memory plan. */
-    public void measure(String name, long limitBytes, LongSupplier usedBytes) {
-        memory.budget().measure(name, limitBytes, usedBytes);
+    /** An API declares its caches here. */
+    public AgentMemoryPlan memory() {
+        return memory;
     }
 
     /** Finds the user of a stored token. Call it on the event loop, where it also completes. */

@@ -1,5 +1,7 @@
 package dev.pharos.agent.memory;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Policy;
 import dev.pharos.discovery.catalog.CatalogBudget;
 import dev.pharos.wire.internal.budget.FairBudget;
 import dev.pharos.wire.internal.budget.HeapBudget;
@@ -19,9 +21,6 @@ import java.util.concurrent.TimeUnit;
 public final class AgentMemoryPlan implements AutoCloseable {
     private static final long MIB = 1 << 20;
     private static final long HEAP = HeapBudget.heapBytes();
-
-    /** The rest is for the garbage collector. */
-    private static final long CAPACITY = HEAP / 100 * 85;
 
     /** Classes, the clients and the DNS server. */
     private static final long RUNTIME_BYTES = Math.min(16 * MIB, HEAP / 4);
@@ -65,7 +64,7 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /** One connection to the etcd endpoint gets less of this than a member gives the agent, so it can't use that up. */
     private static final long CALL_BYTES = 96 * MIB;
 
-    private final HeapBudget budget = new HeapBudget(CAPACITY);
+    private final HeapBudget budget = new HeapBudget(HEAP);
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("memory", true));
 
@@ -77,7 +76,7 @@ public final class AgentMemoryPlan implements AutoCloseable {
                 + FOLLOWED_KEY_BYTES
                 + WATCH_HISTORY_BYTES;
         HeapBudget.require(
-                RUNTIME_BYTES + REGISTRY_BYTES + caches + COPY_BYTES + LINK_FEED_BYTES < CAPACITY,
+                RUNTIME_BYTES + REGISTRY_BYTES + caches + COPY_BYTES + LINK_FEED_BYTES < budget.capacityBytes(),
                 "the registry, the caches and one link must leave clients a pool");
         HeapBudget.require(2 * MAX_ANSWER_BYTES <= ANSWER_CACHE_BYTES + 1, "the largest answer must be cached");
         HeapBudget.require(MAX_KEY_READ_BYTES < FOLLOWED_KEY_BYTES, "the largest read of keys must be followed");
@@ -89,6 +88,13 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /** The owner of a copy or a cache reports its use here. */
     public HeapBudget budget() {
         return budget;
+    }
+
+    /** Adds a cache to the budget. Its weights must be bytes, and its maximum weight is its limit. */
+    public void measure(String name, Cache<?, ?> cache) {
+        Policy.Eviction<?, ?> eviction = cache.policy().eviction().orElseThrow();
+        budget.measure(
+                name, eviction.getMaximum(), () -> eviction.weightedSize().orElseThrow());
     }
 
     /**

@@ -87,8 +87,15 @@ public final class CatalogBudget {
         return usedBytes + lostInstances.usedBytes();
     }
 
-    /** Returns a sample with the value 1 for each service that lacks records. */
-    public synchronized List<ProgramMetrics.Sample> truncatedServices() {
+    /** Declares the metric that names the services that lack records. */
+    public void addMetrics(ProgramMetrics metrics) {
+        metrics.addSamples(
+                "service_truncated",
+                "1 for a service whose records exceed its share of the memory.",
+                this::truncatedServices);
+    }
+
+    synchronized List<ProgramMetrics.Sample> truncatedServices() {
         return truncatedServices.elementSet().stream()
                 .map(service -> new ProgramMetrics.Sample(Map.of("service", service), 1))
                 .toList();
@@ -109,7 +116,10 @@ public final class CatalogBudget {
         return new Ledger(codec);
     }
 
-    /** The catalog keeps the stored pair and the decoded record, whose name and ID repeat the key. */
+    /**
+     * The catalog keeps the stored pair and the decoded record, whose name and ID repeat the key. Unlike {@code JsonSize},
+     * this estimates the record and not a tree of JSON values, which would halve the number of instances that fit.
+     */
     private static long sizeOf(KeyValue pair) {
         Bytes json = pair.value();
         long entries = 1;
@@ -215,7 +225,6 @@ public final class CatalogBudget {
             if (truncated.size() < MAX_REPORTED_SERVICES
                     && service.length() <= MAX_REPORTED_CHARS
                     && truncated.add(service)) {
-
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "some records of the service {0} are ignored, because they exceed its share of the memory"
@@ -261,7 +270,6 @@ public final class CatalogBudget {
                 }
                 groups.clear();
                 evicted.clear();
-
                 truncated.clear();
                 isTruncated = false;
             }

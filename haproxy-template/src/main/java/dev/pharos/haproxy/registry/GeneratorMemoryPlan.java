@@ -15,8 +15,7 @@ public final class GeneratorMemoryPlan {
     /** The records of all services, and the instances that self-preservation keeps. */
     private final CatalogBudget registry = CatalogBudget.ofTotal(registryBytes());
 
-    /** The rest of the heap is for the garbage collector. */
-    private final HeapBudget budget = new HeapBudget(heapBytes / 100 * 85);
+    private final HeapBudget budget = new HeapBudget(heapBytes);
 
     /** Instances that are kept for up to a day, so that their service does not become empty. */
     private final FairBudget retained = budget.share("retained-instances", heapBytes / 8);
@@ -27,7 +26,7 @@ public final class GeneratorMemoryPlan {
         // A round has the running configuration and the next one. Each is much smaller than the records behind it.
         budget.reserve("renderings", heapBytes / 8);
         HeapBudget.require(
-                runtimeBytes() + registryBytes() + heapBytes / 8 + retained.capacityBytes() <= heapBytes / 100 * 85,
+                runtimeBytes() + registryBytes() + heapBytes / 8 + retained.capacityBytes() <= budget.capacityBytes(),
                 "all parts must fit together");
     }
 
@@ -51,9 +50,6 @@ public final class GeneratorMemoryPlan {
     /** Declares the metrics of the plan. */
     public void addTo(ProgramMetrics metrics) {
         metrics.addMemory(budget);
-        metrics.addSamples(
-                "service_truncated",
-                "1 for a service whose records exceed its share of the memory.",
-                registry::truncatedServices);
+        registry.addMetrics(metrics);
     }
 }

@@ -43,12 +43,12 @@ final class MembershipApplier {
     Optional<MembershipResult> apply(Entry entry, Membership membership) {
         MembershipChange change = MembershipChangeCodec.decode(entry);
         MembershipChangeContext context = MembershipChangeContext.of(change);
-        Optional<EtcdError> objection = rejectionReason(change);
-        if (objection.isEmpty()) {
+        Optional<EtcdError> reason = rejectionReason(change);
+        if (reason.isEmpty()) {
             change.steps().forEach(step -> apply(step, context, membership));
         }
         AppliedResult appliedResult =
-                objection.map(AppliedResult::rejected).orElse(AppliedResult.of(EmptyResponse.getDefaultInstance()));
+                reason.map(AppliedResult::rejected).orElse(AppliedResult.of(EmptyResponse.getDefaultInstance()));
         return context.requestId().map(id -> new MembershipResult(id, appliedResult));
     }
 

@@ -24,9 +24,9 @@ import java.util.function.LongConsumer;
  *
  * <p>The <em>state</em> of a member arrives through the Raft log, so the member cannot refuse it. Its limits together
  * fit into the budget, which the constructor checks. Whatever the state does not use at the moment is the pool from
- * which
- * <em>clients</em> draw; see {@link HeapBudget}. An empty member can therefore hold many more calls and connections
- * than a full one. Each method that returns a {@link FairBudget} declares a part of the plan, so call it once.
+ * which <em>clients</em> draw; see {@link HeapBudget}. An empty member can therefore hold many more calls and
+ * connections than a full one. Each method that returns a {@link FairBudget} declares a part of the plan, so call it
+ * once.
  */
 public final class MemberMemoryPlan {
     private static final long MIB = 1 << 20;
@@ -67,7 +67,7 @@ public final class MemberMemoryPlan {
         }
         this.heapBytes = heapBytes;
         this.maxMessageBytes = maxMessageBytes;
-        this.budget = new HeapBudget(capacityBytes());
+        this.budget = new HeapBudget(heapBytes);
         budget.reserve("runtime", RUNTIME_BYTES);
         budget.reserve("recent-events", recentEventBytes());
 
@@ -80,7 +80,7 @@ public final class MemberMemoryPlan {
                 + tokenBytes()
                 + store.oldIndexBytes()
                 + store.v2CacheBytes();
-        require(state + MIN_POOL_BYTES <= capacityBytes(), "the full state must leave clients a pool");
+        require(state + MIN_POOL_BYTES <= budget.capacityBytes(), "the full state must leave clients a pool");
         require(
                 new FairBudget(heapShareOfCalls()).maxChargeBytes() < store.txnReadBytes(),
                 "a response that was admitted must not be dropped when its transaction is applied");
@@ -90,11 +90,6 @@ public final class MemberMemoryPlan {
         require(
                 Multiplexing.MAX_CLAIM_BYTES < ResponseMemoryBudget.UNCOUNTED_BYTES,
                 "the items of a claim must be sent without a reservation");
-    }
-
-    /** The rest is for the garbage collector, which also loses a part of each region to large arrays. */
-    private long capacityBytes() {
-        return heapBytes / 100 * 85;
     }
 
     public HeapBudget budget() {

@@ -31,14 +31,16 @@ public final class HeapBudget {
     /** A part of the heap, with its limit and its current use in bytes. */
     public record Part(String name, boolean isShared, long limitBytes, LongSupplier usedBytes) {}
 
-    /**
-     * Creates a budget without shares.
-     *
-     * @param capacityBytes must leave the garbage collector a part of the heap
-     */
-    public HeapBudget(long capacityBytes) {
-        this.capacityBytes = capacityBytes;
+    /** Creates a budget for a heap of this size, without any parts. */
+    public HeapBudget(long heapBytes) {
+        // The rest is for the garbage collector, which also loses a part of each region to large arrays.
+        this.capacityBytes = heapBytes / 100 * 85;
         this.pool = new FairBudget(null, capacityBytes, MIN_SHARE_BYTES, tenant -> {});
+    }
+
+    /** Returns how much of the heap all parts may use together. */
+    public long capacityBytes() {
+        return capacityBytes;
     }
 
     /** Returns the size of this process's heap. Only memory plans may ask for it. */

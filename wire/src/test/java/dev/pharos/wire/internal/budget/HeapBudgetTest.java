@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 class HeapBudgetTest {
     private static final long MIB = 1 << 20;
 
-    private final HeapBudget heap = new HeapBudget(64 * MIB);
+    /** Has a capacity of just under 64 MiB. */
+    private final HeapBudget heap = new HeapBudget(64 * MIB / 85 * 100);
+
     private final AtomicLong keyBytes = new AtomicLong();
     private final List<FairBudget> parts = List.of(heap.share("calls", 60 * MIB), heap.share("pages", 60 * MIB));
     private final List<String> evicted = new ArrayList<>();
