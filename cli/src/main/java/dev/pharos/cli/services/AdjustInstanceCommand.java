@@ -6,7 +6,6 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.registry.InstanceRecord;
-import dev.pharos.client.model.KeyValue;
 import dev.pharos.wire.registry.InstanceOverride;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
@@ -89,34 +88,44 @@ public final class AdjustInstanceCommand implements Command {
         try (ServicesContext context = ServicesContext.open(command)) {
             String service = positional.get(0);
             String id = positional.get(1);
-            Optional<KeyValue> stored = context.client().kv().get(context.overrideKey(service, id));
+            context.requireNames(service, id);
             Optional<InstanceRecord> before =
                     command.arguments().isTrue("ahead") ? Optional.empty() : Optional.of(context.instance(service, id));
             // Followers acknowledge only the change that starts a drain, so a repeated command waits for that one.
-            Optional<KeyValue> earlierDrain = stored.filter(pair -> before.flatMap(InstanceRecord::override)
-                    .flatMap(InstanceOverride::status)
-                    .equals(DRAINING));
-            boolean isRepeat = earlierDrain.filter(pair -> pair.lease() == 0).isPresent()
-                    && time.isEmpty()
-                    && status.equals(DRAINING)
-                    && before.flatMap(InstanceRecord::override)
-                            .map(InstanceOverride::reason)
-                            .equals(Optional.of(reason));
-            long revision =
-                    isRepeat ? earlierDrain.orElseThrow().modRevision() : write(context, service, id, override, time);
+            Optional<InstanceRecord> drained = before.filter(record ->
+                    record.override().flatMap(InstanceOverride::status).equals(DRAINING));
+            boolean isRepeat = time.isEmpty()
+                    && drained.filter(record -> hasPermanently(record, override))
+                            .isPresent();
+            long revision = isRepeat ? 0 : write(context, service, id, override, time);
             InstanceStatusPrinter.print(context, service, id);
-            boolean drainsItself = before.flatMap(InstanceRecord::reported)
-                    .map(ServiceInstance::status)
-                    .equals(DRAINING);
             if (status.equals(DRAINING)
-                    && !drainsItself
-                    && !command.arguments().duration(WAIT.name()).isZero()) {
-                FollowerSyncWait.await(
+                    && before.filter(AdjustInstanceCommand::drainsItself).isEmpty()) {
+                awaitFollowers(
+                        command,
                         context,
                         service,
-                        earlierDrain.map(KeyValue::modRevision).orElse(revision),
-                        command.arguments().duration(WAIT.name()));
+                        drained.map(InstanceRecord::overrideRevision).orElse(revision));
             }
+        }
+    }
+
+    private static boolean hasPermanently(InstanceRecord record, InstanceOverride wanted) {
+        return record.overrideLease() == 0
+                && record.override()
+                        .filter(stored -> wanted.withDefaultsFrom(stored).equals(stored))
+                        .isPresent();
+    }
+
+    private static boolean drainsItself(InstanceRecord record) {
+        return record.reported().map(ServiceInstance::status).equals(DRAINING);
+    }
+
+    private static void awaitFollowers(RunningCommand command, ServicesContext context, String service, long revision)
+            throws InterruptedException {
+        Duration wait = command.arguments().duration(WAIT.name());
+        if (!wait.isZero()) {
+            FollowerSyncWait.await(context, service, revision, wait);
         }
     }
 

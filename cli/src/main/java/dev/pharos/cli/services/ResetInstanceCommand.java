@@ -2,7 +2,6 @@ package dev.pharos.cli.services;
 
 import dev.pharos.cli.arguments.CommandSyntax;
 import dev.pharos.cli.runtime.Command;
-import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import java.util.List;
 
@@ -16,13 +15,15 @@ public final class ResetInstanceCommand implements Command {
     @Override
     public void run(RunningCommand command) throws InterruptedException {
         List<String> positional = ServicesContext.positional(command, 2, 2);
+        String service = positional.get(0);
+        String id = positional.get(1);
         try (ServicesContext context = ServicesContext.open(command)) {
-            if (!ExitException.checkingArguments(
-                    () -> context.admin().clearOverride(positional.get(0), positional.get(1)))) {
+            context.requireNames(service, id);
+            if (!context.admin().clearOverride(service, id)) {
                 // Fails if there is no such instance either, which is probably a typing error.
-                context.instance(positional.get(0), positional.get(1));
+                context.instance(service, id);
             }
-            InstanceStatusPrinter.print(context, positional.get(0), positional.get(1));
+            InstanceStatusPrinter.print(context, service, id);
         }
     }
 }

@@ -164,8 +164,9 @@ public final class ServicesContext implements AutoCloseable {
         return keys;
     }
 
-    String overrideKey(String service, String id) {
-        return ExitException.checkingArguments(() -> keys.key(service, DiscoveryKeys.KeyType.OVERRIDE, id));
+    /** Reports an invalid service name or instance ID as a usage error. */
+    void requireNames(String service, String id) {
+        ExitException.checkingArguments(() -> keys.key(service, DiscoveryKeys.KeyType.INSTANCE, id));
     }
 
     public RegistryReader registry() {
@@ -187,8 +188,8 @@ public final class ServicesContext implements AutoCloseable {
      * @throws ExitException if the registry has neither instances nor settings of it
      */
     public ServiceRecord service(String name) {
-        return ExitException.checkingArguments(() -> registry().service(name))
-                .orElseThrow(() -> notFound(name, "the registry has no service " + name));
+        ExitException.checkingArguments(() -> keys.servicePrefix(name));
+        return registry().service(name).orElseThrow(() -> notFound(name, "the registry has no service " + name));
     }
 
     /**

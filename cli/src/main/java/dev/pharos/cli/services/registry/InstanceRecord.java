@@ -16,6 +16,7 @@ import java.util.function.Function;
  * @param lease the lease of the registration; 0 for none
  * @param overrideLease the lease of the override; 0 for none
  * @param revision the revision of the registration; 0 if the instance is absent
+ * @param overrideRevision the revision of the override; 0 for none
  * @param problem why a value is unreadable; empty if all are readable
  */
 public record InstanceRecord(
@@ -26,6 +27,7 @@ public record InstanceRecord(
         long lease,
         long overrideLease,
         long revision,
+        long overrideRevision,
         String problem) {
     /** Parses the two keys of an instance. */
     static InstanceRecord of(
@@ -42,6 +44,7 @@ public record InstanceRecord(
                 registration.map(KeyValue::lease).orElse(0L),
                 overrideKey.map(KeyValue::lease).orElse(0L),
                 registration.map(KeyValue::modRevision).orElse(0L),
+                overrideKey.map(KeyValue::modRevision).orElse(0L),
                 reported.problem() + override.problem());
     }
 
