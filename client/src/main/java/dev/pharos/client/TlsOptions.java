@@ -1,5 +1,6 @@
 package dev.pharos.client;
 
+import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.tls.ClientTls;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -59,7 +60,9 @@ public record TlsOptions(
         toClientTls().loadForGrpc();
     }
 
-    ClientTls toClientTls() {
+    /** @hidden */
+    @Internal
+    public ClientTls toClientTls() {
         return new ClientTls(caCertificates, certificate, key, verification == Verification.CHECKED, serverName);
     }
 }

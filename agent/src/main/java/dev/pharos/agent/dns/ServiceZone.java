@@ -6,6 +6,7 @@ import dev.pharos.wire.registry.InstanceAttributes;
 import dev.pharos.wire.registry.InstanceStatus;
 import dev.pharos.wire.registry.ServiceInstance;
 import dev.pharos.wire.registry.SiteLink;
+import dev.pharos.wire.registry.SiteShare;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -208,6 +209,7 @@ public final class ServiceZone implements DnsZone {
     private Duration withLinks(Duration age, List<Instance> instances) {
         return instances.stream()
                 .map(instance -> instance.registered().site())
+                .filter(site -> !site.equals(SiteShare.LOCAL))
                 .distinct()
                 .flatMap(site -> sites.link(site).stream())
                 .filter(link -> link.state() != SiteLink.State.CURRENT)

@@ -5,7 +5,6 @@ import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.pharos.cli.output.AlignedColumns;
 import dev.pharos.wire.internal.UndoPlan;
-import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import java.time.Duration;
@@ -281,7 +280,7 @@ final class RecentChanges {
                     Long.toString(counts.deleted),
                     Long.toString(counts.overwritten),
                     Long.toString(counts.created),
-                    TerminalText.line(change.firstKey.toStringUtf8())
+                    change.firstKey.toStringUtf8()
                             + (counts.total() > 1 ? " and " + (counts.total() - 1) + " more" : "")
                             + (notes.containsKey(change) ? " (" + notes.get(change) + ")" : ""));
         }

@@ -16,7 +16,6 @@ import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.ServicesContext;
 import dev.pharos.cli.text.ByteText;
-import dev.pharos.cli.text.ShellWords;
 import dev.pharos.client.ConnectionFlags;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.kvstore.model.EncodedKeyValue;
@@ -331,7 +330,7 @@ public final class UndoCommand {
                 .filter(name -> !SECRET_FLAGS.contains(name))
                 .toArray(String[]::new);
         return "pharos undo --prefix "
-                + ShellWords.quote(ByteText.toUnicode(command.arguments().string("prefix"))) + " " + selection
+                + TerminalText.shellWord(ByteText.toUnicode(command.arguments().string("prefix"))) + " " + selection
                 + flags(connection);
     }
 
@@ -341,8 +340,8 @@ public final class UndoCommand {
         for (String name : names) {
             if (command.arguments().isSet(name)) {
                 String value = ByteText.toUnicode(command.arguments().string(name));
-                flags.append(
-                        " --" + name + "=" + ShellWords.quote(name.equals("user") ? value.split(":", 2)[0] : value));
+                flags.append(" --" + name + "="
+                        + TerminalText.shellWord(name.equals("user") ? value.split(":", 2)[0] : value));
             }
         }
         return flags.toString();
@@ -378,7 +377,7 @@ public final class UndoCommand {
 
         private static String excerpt(KeyValue pair) {
             int length = Math.min(SHOWN_CHARS, pair.getValue().size());
-            String text = TerminalText.line(pair.getValue().substring(0, length).toStringUtf8());
+            String text = pair.getValue().substring(0, length).toStringUtf8();
             return UndoPlan.exists(pair) ? "\"" + text + (pair.getValue().size() > length ? "...\"" : "\"") : "-";
         }
 
@@ -411,8 +410,8 @@ public final class UndoCommand {
                         + ".\n";
             }
             AlignedColumns table = AlignedColumns.withHead("ACTION", "KEY", "AT REVISION " + revision, "NOW");
-            rows.forEach((action, keys) -> keys.forEach(
-                    row -> table.row(label(action), TerminalText.line(row.key()), row.before(), row.now())));
+            rows.forEach((action, keys) ->
+                    keys.forEach(row -> table.row(label(action), row.key(), row.before(), row.now())));
             return table.toString();
         }
 

@@ -4,9 +4,9 @@ import dev.pharos.cli.runtime.CommonFlags;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.NewPassword;
 import dev.pharos.cli.text.ByteText;
-import dev.pharos.cli.text.ShellWords;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.wire.internal.DurableFiles;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.internal.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -230,7 +230,7 @@ final class ClusterFolder {
                 variables(),
                 flags.entrySet().stream()
                         .map(flag -> "export " + CommonFlags.variable(flag.getKey()) + "="
-                                + ShellWords.quote(flag.getValue()))
+                                + TerminalText.shellWord(flag.getValue()))
                         .toList());
     }
 }

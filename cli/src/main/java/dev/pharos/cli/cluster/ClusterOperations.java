@@ -11,12 +11,12 @@ import dev.pharos.cli.runtime.Confirmation;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.text.ByteText;
-import dev.pharos.cli.text.ShellWords;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.kvstore.cluster.EtcdVersions;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.kvstore.offline.StoppedMember;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.proto.etcdserverpb.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -106,7 +106,7 @@ final class ClusterOperations implements AutoCloseable {
         if (names.isEmpty()) {
             say("The web console is at " + members.get(0).clientUrl() + "/ui/");
             say("To point etcdctl and the other clients at this cluster, run: . "
-                    + ShellWords.quote(folder.variables().toString()));
+                    + TerminalText.shellWord(folder.variables().toString()));
         }
     }
 

@@ -411,9 +411,9 @@ public final class ConfigCommands {
                 table.row(
                         Long.toString(version.number()),
                         origin.time().toString(),
-                        TerminalText.line(origin.author()),
+                        origin.author(),
                         abbreviate(keys),
-                        TerminalText.line(origin.message().lines().findFirst().orElse("")));
+                        origin.message().lines().findFirst().orElse(""));
                 JsonObject row = new JsonObject();
                 row.addProperty("version", version.number());
                 row.addProperty("time", origin.time().toString());

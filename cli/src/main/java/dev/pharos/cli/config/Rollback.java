@@ -2,7 +2,6 @@ package dev.pharos.cli.config;
 
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.text.ByteText;
-import dev.pharos.cli.text.ShellWords;
 import dev.pharos.wire.internal.config.ConfigFolder;
 import dev.pharos.wire.internal.config.ConfigState;
 import dev.pharos.wire.internal.config.ConfigVersion;
@@ -97,11 +96,11 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
     private String command(String selection) {
         return "pharos config rollback " + selection
                 + application
-                        .map(name -> " --application " + ShellWords.quote(name))
+                        .map(name -> " --application " + TerminalText.shellWord(name))
                         .orElse("")
                 + (store.folder.equals(ConfigFolder.DEFAULT)
                         ? ""
-                        : " --folder " + ShellWords.quote(store.folder.prefix()));
+                        : " --folder " + TerminalText.shellWord(store.folder.prefix()));
     }
 
     private static ExitException refusal(String reason) {

@@ -11,7 +11,6 @@ import dev.pharos.wire.internal.config.ConfigMarker;
 import dev.pharos.wire.internal.config.ConfigQuestion;
 import dev.pharos.wire.internal.config.ConfigReport;
 import dev.pharos.wire.internal.config.ConfigState;
-import dev.pharos.wire.internal.text.TerminalText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -73,11 +72,11 @@ record StatusInquiry(ConfigStore store, RunningCommand command) {
                     ConfigReport report = each.getValue();
                     String version = state.versionOf(report.state());
                     table.row(
-                            TerminalText.line(applicationOf(each.getKey())),
-                            TerminalText.line(report.instance()),
+                            applicationOf(each.getKey()),
+                            report.instance(),
                             version,
                             report.summary(),
-                            TerminalText.line(report.details()));
+                            report.details());
                     JsonObject row = new JsonObject();
                     row.addProperty("application", applicationOf(each.getKey()));
                     row.addProperty("instance", report.instance());

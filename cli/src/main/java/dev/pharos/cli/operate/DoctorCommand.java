@@ -22,7 +22,6 @@ import dev.pharos.client.model.Endpoint;
 import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.wire.BuildInfo;
 import dev.pharos.wire.error.EtcdError;
-import dev.pharos.wire.internal.tls.ClientTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -168,14 +167,7 @@ public final class DoctorCommand implements Command {
                             .toURL()
                             .openConnection(Proxy.NO_PROXY);
             if (http instanceof HttpsURLConnection https && tls.isPresent()) {
-                TlsOptions files = tls.get();
-                https.setSSLSocketFactory(new ClientTls(
-                                files.caCertificates(),
-                                files.certificate(),
-                                files.key(),
-                                files.verification() == TlsOptions.Verification.CHECKED,
-                                files.serverName())
-                        .loadForSockets());
+                https.setSSLSocketFactory(tls.get().toClientTls().loadForSockets());
             }
             http.setConnectTimeout(PROBE_MILLIS);
             http.setReadTimeout(PROBE_MILLIS);

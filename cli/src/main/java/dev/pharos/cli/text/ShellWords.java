@@ -3,14 +3,9 @@ package dev.pharos.cli.text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Quotes words, and splits a line into words like etcdctl does for transactions and interactive watches. */
+/** Splits a line into words like etcdctl does for transactions and interactive watches. */
 public final class ShellWords {
     private ShellWords() {}
-
-    /** Quotes a word for a POSIX shell, if it needs that. */
-    public static String quote(String word) {
-        return word.matches("[\\w/.,:@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
-    }
 
     /**
      * Splits at blanks outside of quotes. Double quotes support Go's escape sequences, single quotes none. A quote

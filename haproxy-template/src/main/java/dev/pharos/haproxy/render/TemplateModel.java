@@ -68,7 +68,11 @@ final class TemplateModel {
                         .sorted()
                         .toList());
         service.put("failsOver", !snapshot.sites().isEmpty());
-        service.put("standby", new TemplateModel(name, snapshot, true).select(any -> true));
+        service.put(
+                "standby",
+                snapshot.instances().stream().anyMatch(StandbyInstances::isStandby)
+                        ? new TemplateModel(name, snapshot, true).select(any -> true)
+                        : List.of());
         service.put("instances", ofInstances(name, snapshot, any -> true));
         return service;
     }

@@ -43,11 +43,6 @@ public record UndoPlan(Iterable<KeyValue> before, Iterable<KeyValue> now, Change
         public boolean writes() {
             return this == RESTORE || this == REVERT || this == DELETE;
         }
-
-        /** Returns whether the key still differs from its old state after the undo. */
-        public boolean isFailure() {
-            return this == CONFLICT || this == LEASED;
-        }
     }
 
     /**

@@ -24,6 +24,11 @@ public final class TerminalText {
         return CONTROL_IN_LINES.matcher(text).replaceAll("?");
     }
 
+    /** Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to add one. */
+    public static String shellWord(String word) {
+        return word.matches("[\\w./:@][\\w./:@,=+-]*") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
     /** Escapes the control characters that JSON allows in strings, which leaves the value of the JSON unchanged. */
     public static String json(String json) {
         return CONTROL_IN_LINES

@@ -28,19 +28,12 @@ public record ClusterProblem(ProblemKind kind, boolean isCritical, Map<String, O
     public String command() {
         boolean isComplete =
                 PLACEHOLDER.matcher(kind.command()).results().allMatch(name -> details.containsKey(name.group(1)));
-        return isComplete ? fill(kind.command(), ClusterProblem::shellWord) : "";
+        return isComplete ? fill(kind.command(), detail -> TerminalText.shellWord(TerminalText.line(detail))) : "";
     }
 
     private String fill(String text, UnaryOperator<String> escape) {
         return PLACEHOLDER
                 .matcher(text)
                 .replaceAll(name -> Matcher.quoteReplacement(escape.apply(String.valueOf(details.get(name.group(1))))));
-    }
-
-    /** Operators paste commands, so a name must not be able to add one. */
-    public static String shellWord(String text) {
-        return text.matches("[\\w./:@][\\w./:@,=-]*")
-                ? text
-                : "'" + TerminalText.line(text).replace("'", "'\\''") + "'";
     }
 }

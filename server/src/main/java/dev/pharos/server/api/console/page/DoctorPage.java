@@ -14,6 +14,7 @@ import dev.pharos.server.observation.usage.UsageTable;
 import dev.pharos.server.observation.usage.UsageTable.Dimension;
 import dev.pharos.server.observation.usage.UsageTable.Measure;
 import dev.pharos.wire.internal.budget.Quota;
+import dev.pharos.wire.internal.text.TerminalText;
 import dev.pharos.wire.registry.DiscoveryKeys;
 import dev.pharos.wire.registry.SiteKeys;
 import java.lang.management.ManagementFactory;
@@ -145,15 +146,15 @@ final class DoctorPage {
         json.with(
                 "cause",
                 suspects.stream()
-                        .map(suspect -> suspect.kind() + " " + ClusterProblem.shellWord(suspect.name()) + " ("
-                                + cause.describe(suspect.row()) + ")")
+                        .map(suspect -> suspect.kind() + " " + TerminalText.shellWord(TerminalText.line(suspect.name()))
+                                + " (" + cause.describe(suspect.row()) + ")")
                         .collect(Collectors.joining(", ")));
         Cure cure = CURES.get(problem.kind());
         for (Suspect suspect : suspects) {
             if (cure != null
                     && cure.isJustified(suspect.row().get(cause.measure()), problem)
                     && canBeLimited(suspect, cause)) {
-                String subject = suspect.kind() + " " + ClusterProblem.shellWord(suspect.name());
+                String subject = suspect.kind() + " " + TerminalText.shellWord(TerminalText.line(suspect.name()));
                 return json.with(
                         "command",
                         problem.kind() == ProblemKind.LEASES_LEAK && hasLeaseLimit(suspect)

@@ -64,8 +64,9 @@ public final class RegistryCensus {
 
     /** Returns the services by name, also those that have lately lost their last instance. */
     public Map<String, Service> count(ReadView view, long nowNanos) {
-        countElsewhere(findNames(view), view, nowNanos);
-        return countOwn(view, nowNanos);
+        Set<String> names = findNames(view);
+        countElsewhere(names, view, nowNanos);
+        return countOwn(names, view, nowNanos);
     }
 
     private Set<String> findNames(ReadView view) {
@@ -86,9 +87,9 @@ public final class RegistryCensus {
         return names;
     }
 
-    private Map<String, Service> countOwn(ReadView view, long nowNanos) {
+    private Map<String, Service> countOwn(Set<String> names, ReadView view, long nowNanos) {
         KeyReader keys = new KeyReader(view, view.revision(), SERVER, TIME_LIMIT);
-        findNames(view).forEach(name -> update(name, view, keys, nowNanos));
+        names.forEach(name -> update(name, view, keys, nowNanos));
         services.values()
                 .removeIf(service -> nowNanos - service.seenNanos() > OverviewPage.VANISHED_SERVICE_WARNING.toNanos());
         return Map.copyOf(services);
@@ -110,10 +111,11 @@ public final class RegistryCensus {
                 .filter(link -> link.isUsable() && link.prefix().equals(layout.rootPrefix()))
                 .limit(MAX_SITES)
                 .map(SiteLink::site)
-                .forEach(site -> bySite.put(
-                        site,
-                        copies.computeIfAbsent(site, first -> new RegistryCensus(new SiteKeys(site).copyOf(layout)))
-                                .countOwn(view, nowNanos)));
+                .forEach(site -> {
+                    RegistryCensus copy = copies.computeIfAbsent(
+                            site, first -> new RegistryCensus(new SiteKeys(site).copyOf(layout)));
+                    bySite.put(site, copy.countOwn(copy.findNames(view), view, nowNanos));
+                });
         copies.keySet().retainAll(bySite.keySet());
         elsewhere.keySet().retainAll(names);
         for (String name : bySite.isEmpty() ? Set.copyOf(elsewhere.keySet()) : names) {

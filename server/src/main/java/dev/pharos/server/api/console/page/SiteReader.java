@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the links from other sites, and divides the calls of a service among the sites as its callers do. */
 final class SiteReader {
@@ -26,6 +27,7 @@ final class SiteReader {
     private final KeyReader keys;
     private final RegistryReader local;
     private final List<SiteLink> links;
+    private Map.@Nullable Entry<String, FailoverPolicy> lastPolicy;
 
     SiteReader(KeyReader keys, RegistryReader local) {
         this.keys = keys;
@@ -49,7 +51,11 @@ final class SiteReader {
     }
 
     FailoverPolicy policyOf(String service) {
-        return FailoverPolicy.of(new ServiceSettings(local.settingsOf(service)));
+        // Callers ask several questions about one service before they go on to the next.
+        if (lastPolicy == null || !lastPolicy.getKey().equals(service)) {
+            lastPolicy = Map.entry(service, FailoverPolicy.of(new ServiceSettings(local.settingsOf(service))));
+        }
+        return lastPolicy.getValue();
     }
 
     /** Returns where the calls of a service go once they have settled. */

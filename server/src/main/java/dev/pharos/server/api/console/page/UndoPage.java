@@ -24,6 +24,9 @@ final class UndoPage {
     private static final int MAX_STEPS = 500;
     private static final int MAX_PERIODS = 10_000;
 
+    /** The memory that one period needs while its JSON is built. */
+    private static final int PERIOD_BYTES = 200;
+
     /** What servers accept in one transaction by default. */
     private static final int MAX_WRITES = 128;
 
@@ -56,7 +59,7 @@ final class UndoPage {
                         periods.stream()
                                 .limit(MAX_PERIODS)
                                 .map(period -> {
-                                    request.hold(200);
+                                    request.hold(PERIOD_BYTES);
                                     return new JsonObjectBuilder()
                                             .with("revision", period.getRevision())
                                             .with(
