@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -180,27 +181,68 @@ final class UndoCommandTest {
                         .doesNotThrowAnyException());
     }
 
+    /** Deletes keys one at a time while others write, and returns the revisions of the deletions. */
+    private static String deleteInALoop(String prefix, Put leased) {
+        kv.commit(Txn.of(Stream.of("a b c d e f g".split(" "))
+                .map(key -> Put.of(prefix + key, "1"))
+                .toArray(Operation[]::new)));
+        long first = kv.delete(prefix + "a").revision();
+        kv.delete(prefix + "b");
+        put(prefix, "other=1");
+        Stream.of("c", "d").forEach(key -> kv.delete(prefix + key));
+        kv.put(leased);
+        Stream.of("e", "f").forEach(key -> kv.delete(prefix + key));
+        put(prefix, "g=2");
+        return "%d..%d,%d..%d,%d..%d".formatted(first, first + 1, first + 3, first + 4, first + 6, first + 7);
+    }
+
     @Test
     void the_writes_of_a_loop_are_one_change() throws Exception {
-        put("loop/", "a=1 b=1 c=1 d=1 e=1 f=1 g=1");
-        long first = kv.delete("loop/a").revision();
-        Stream.of("b", "c").forEach(key -> kv.delete("loop/" + key));
-        put("loop/", "other=1");
-        Stream.of("d", "e", "f").forEach(key -> kv.delete("loop/" + key));
-        put("loop/", "g=2");
+        var lease = cluster.connect("root", 1).leases().grant(Duration.ofHours(1));
+        AtomicInteger attempts = new AtomicInteger();
+        // A pause of the machine would split the loop into two changes.
+        Await.until("the list shows the loop as one change", () -> {
+            String prefix = "loop" + attempts.incrementAndGet() + "/";
+            String revisions = deleteInALoop(prefix, Put.of(prefix + "up", "1").withLease(lease));
+            return cluster.succeed("undo --prefix " + prefix).contains("--revision " + revisions);
+        });
+        String prefix = "loop" + attempts + "/";
 
-        String list = cluster.succeed("undo --prefix loop/");
+        assertThat(follow(cluster.succeed("undo --prefix " + prefix)).status()).isZero();
 
-        assertThat(list).contains("--revision " + first + ".." + (first + 2) + "," + (first + 4) + ".." + (first + 6));
-        assertThat(follow(list).status()).isZero();
-        assertThat(content("loop/")).isEqualTo("a=1 b=1 c=1 d=1 e=1 f=1 g=2 other=1");
-        assertThat(cluster.succeed("undo --prefix loop/")
-                        .lines()
-                        .skip(1)
-                        .findFirst()
-                        .orElseThrow())
-                .doesNotContain("seems");
-        assertThat(cluster.succeed("undo --prefix loop/")).contains("(seems undone)", "(seems to be an undo)");
+        assertThat(content(prefix)).isEqualTo("a=1 b=1 c=1 d=1 e=1 f=1 g=2 other=1 up=1");
+        String list = cluster.succeed("undo --prefix " + prefix);
+        assertThat(list.lines().skip(1).findFirst().orElseThrow()).doesNotContain("seems");
+        assertThat(list).contains("(seems undone)", "(seems to be an undo)");
+    }
+
+    @Test
+    void a_moment_before_the_deleted_keys_existed_is_refused() throws Exception {
+        put("young/", "old=1");
+        String moment = moment("young/");
+        put("young/new/", "a=1");
+        kv.delete("young/new/a");
+
+        ProgramResult refusal = cluster.run("undo --yes --prefix young/ --to " + moment);
+
+        assertThat(refusal.status()).isEqualTo(1);
+        assertThat(follow(refusal.err()).status()).isZero();
+        assertThat(content("young/")).isEqualTo("new/a=1 old=1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_repeated_command_with_an_age_does_not_revert_its_first_run(boolean wasDeleted) throws Exception {
+        String prefix = "again-" + wasDeleted + "/";
+        put(prefix, "a=good b=1");
+        long mistake = wasDeleted ? kv.delete(prefix + "a").revision() : put(prefix, "a=bad");
+        Instant afterMistake = Instant.parse(moment(prefix));
+        cluster.succeed("undo --yes --prefix " + prefix + " --revision " + mistake);
+
+        long age = Duration.between(afterMistake, Instant.now()).toMillis();
+        cluster.run("undo --yes --prefix " + prefix + " --to " + age + "ms");
+
+        assertThat(content(prefix)).isEqualTo("a=good b=1");
     }
 
     @Test
@@ -301,18 +343,34 @@ final class UndoCommandTest {
         String from = " --from " + folder.resolve("backup");
         cluster.succeed("backup --once --to " + folder.resolve("backup"));
         long before = put("old/", "a=1 b=1 sub/c=1");
-        String undo = "undo --yes --prefix old/ --revision "
-                + kv.delete(Delete.prefix("old/sub/")).revision();
+        String moment = moment("old/");
+        long mistake = kv.delete(Delete.prefix("old/sub/")).revision();
+        String undo = "undo --yes --prefix old/ --revision " + mistake;
         put("old/", "b=2");
         cluster.succeed("backup --once --to " + folder.resolve("backup"));
-        kv.compact(put("other/", "x=1 x=2"));
+        // A watch still gets the events of this revision, but without the previous values.
+        kv.compact(mistake);
 
+        assertThat(cluster.run("undo --yes --prefix old/ --to " + moment + from).err())
+                .contains("it is not clear");
         assertThat(cluster.run(undo).err()).contains("has compacted", "--from");
         cluster.succeed(undo + from);
         assertThat(content("old/")).isEqualTo("a=1 b=2 sub/c=1");
         assertThat(cluster.succeed("undo --prefix old/")).contains("old/sub/c");
         cluster.succeed("undo --yes --prefix old/ --to " + before + from);
         assertThat(content("old/")).isEqualTo("a=1 b=1 sub/c=1");
+    }
+
+    @Test
+    void a_reset_takes_the_backup_although_the_cluster_has_the_same_revision() throws Exception {
+        long revision = put("source/", "a=1");
+        put("source/", "a=2");
+
+        ProgramResult result =
+                cluster.run("undo --yes --prefix source/ --to " + revision + " --from " + folder.resolve("none"));
+
+        assertThat(result.status()).isNotZero();
+        assertThat(content("source/")).isEqualTo("a=2");
     }
 
     @Test

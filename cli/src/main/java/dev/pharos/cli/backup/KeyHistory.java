@@ -61,6 +61,14 @@ record KeyHistory(ServicesContext cluster, KeyRange range, long present) {
         if (revision >= present) {
             return OptionalLong.empty();
         }
+        OptionalLong compacted = watch(revision, events);
+        // A watch may start at the compact revision, but the events of that revision have lost their previous values.
+        return compacted.isPresent() || new KeyPages(cluster, range, revision).isAvailable()
+                ? compacted
+                : OptionalLong.of(revision + 1);
+    }
+
+    private OptionalLong watch(long revision, Consumer<Event> events) throws InterruptedException {
         int neededReports = isPharos() ? 1 : REPORTS_OF_ETCD;
         Responses responses = new Responses();
         var channel = cluster.client().rpc().channel();

@@ -70,6 +70,11 @@ public sealed interface Moment {
         }
     }
 
+    /** Returns whether a valid moment is given relative to the present. */
+    static boolean isAge(String text) {
+        return !text.contains(":") && !text.matches("[0-9]+");
+    }
+
     private static Instant parseTime(String text, Clock clock) {
         String whole = text.contains("T") ? text : LocalDate.now(clock) + "T" + text;
         return Instant.from(

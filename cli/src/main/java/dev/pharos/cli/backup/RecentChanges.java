@@ -155,16 +155,20 @@ final class RecentChanges {
 
     private void add(Event event, LongFunction<Optional<Instant>> times) {
         KeyValue pair = event.getKv();
-        if ((event.hasPrevKv() ? event.getPrevKv() : pair).getLease() != 0
-                || UndoPlan.isSame(event.getPrevKv(), pair)) {
+        long revision = pair.getModRevision();
+        if (unfinishedRevision != null && unfinishedRevision.revisions.first() != revision) {
+            endRevision();
+        }
+        if ((event.hasPrevKv() ? event.getPrevKv() : pair).getLease() != 0) {
+            // A range must not span this revision, because its undo would fail for this key.
+            previousRevision = revision;
+            return;
+        }
+        if (UndoPlan.isSame(event.getPrevKv(), pair)) {
             return;
         }
         if (KeyHistory.isPermanentDeletion(event)) {
             deletedKeys.add(pair.getKey());
-        }
-        long revision = pair.getModRevision();
-        if (unfinishedRevision != null && unfinishedRevision.revisions.first() != revision) {
-            endRevision();
         }
         long version = pair.getVersion();
         Counts counts = new Counts(version == 0 ? 1 : 0, version > 1 ? 1 : 0, version == 1 ? 1 : 0);

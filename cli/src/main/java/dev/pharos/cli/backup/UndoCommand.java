@@ -195,12 +195,21 @@ public final class UndoCommand {
         UndoPlan plan = new UndoPlan(before.pairs(), now, UndoPlan.Change.everything(since.deletedKeys()));
         Preview preview = preview(plan, before);
 
-        boolean mayDiscardOtherWork = since.revisionCount() > 1
-                || (since.compactedAt().isPresent() && preview.writes() > preview.count(Action.RESTORE));
-        if (mayDiscardOtherWork && preview.writes() > 0) {
+        boolean isAmbiguous = since.revisionCount() > 1
+                || since.compactedAt().isPresent()
+                || (Moment.isAge(command.arguments().string("to")) && mayRevertAnUndo(preview));
+        if (isAmbiguous && preview.writes() + preview.count(Action.STAYS_DELETED) > 0) {
             warnOfOtherWork(moment, before.revision(), since);
         }
         carryOut(plan, preview, "--to " + before.revision());
+    }
+
+    /** An age moves with the clock. When a command is repeated, the only change since then may be its own first run. */
+    private boolean mayRevertAnUndo(Preview preview) {
+        return preview.count(Action.DELETE) > 0
+                || preview.firstReverted
+                        .filter(pair -> history.isUnchangedSince(pair.getModRevision() - 1, pair.getKey()))
+                        .isPresent();
     }
 
     /** A time is only an estimate of the mistake, so without a person who reads the plan it is not enough. */
@@ -225,10 +234,13 @@ public final class UndoCommand {
         }
     }
 
-    /** Reads a state from the backup, if there is one and the cluster cannot provide the state. */
+    /**
+     * Reads a state from the cluster or the backup. A number after {@code --revision} is one of this cluster, so the backup
+     * only replaces its compacted history. A moment after {@code --to} is one of the backup, if there is one.
+     */
     private State read(Moment moment) throws IOException, InterruptedException {
         Optional<String> backup = command.arguments().optionalString("from");
-        if (backup.isEmpty() || moment instanceof Moment.Revision) {
+        if (backup.isEmpty() || command.arguments().isSet("revision")) {
             long revision = history.revisionAt(moment);
             requirePast(revision);
             KeyPages pairs = new KeyPages(cluster, now.range(), revision);
@@ -278,18 +290,21 @@ public final class UndoCommand {
     private void carryOut(UndoPlan plan, Preview preview, String selection) {
         UndoWriter writer = new UndoWriter(cluster, command.progress(), preview.writes());
         boolean isDryRun = isTrue(Confirmation.DRY_RUN.name());
+        String continuation = commandWith(selection
+                + (isTrue("overwrite") ? " --overwrite" : "")
+                + flags("from", BackupCommands.KEY_FILE.name()));
         try {
             if (preview.writes() > 0 && !isDryRun) {
                 Confirmation.require(command, "Change " + keys(preview.writes()) + "?");
+                if (preview.writes() > UndoWriter.MAX_OPERATIONS) {
+                    cluster.warn("This takes several transactions. If it is interrupted, run: " + continuation);
+                }
                 writer.write(plan);
             }
         } catch (CallFailedException stopped) {
             printResult(
                     preview, writer, "Changed at least " + writer.written() + " of " + keys(preview.writes()) + ".");
-            throw failure("the undo is incomplete: " + stopped.getMessage() + ". To continue it, run: "
-                    + commandWith(selection
-                            + (isTrue("overwrite") ? " --overwrite" : "")
-                            + flags("from", BackupCommands.KEY_FILE.name())));
+            throw failure("the undo is incomplete: " + stopped.getMessage() + ". To continue it, run: " + continuation);
         }
         printResult(
                 preview,
@@ -366,11 +381,17 @@ public final class UndoCommand {
         private final long revision;
         private final Map<Action, List<Row>> rows = new EnumMap<>(Action.class);
 
+        /** The old pair of the first key that gets another value. */
+        private Optional<KeyValue> firstReverted = Optional.empty();
+
         Preview(long revision) {
             this.revision = revision;
         }
 
         void add(Step step) {
+            if (step.action() == Action.REVERT && firstReverted.isEmpty()) {
+                firstReverted = Optional.of(step.before());
+            }
             rows.computeIfAbsent(step.action(), first -> new ArrayList<>())
                     .add(new Row(step.key().toStringUtf8(), excerpt(step.before()), excerpt(step.now())));
         }

@@ -22,7 +22,7 @@ import java.util.List;
  * still as the plan saw it. One thread.
  */
 final class UndoWriter {
-    private static final int MAX_OPERATIONS = 128;
+    static final int MAX_OPERATIONS = 128;
     private static final long MAX_BYTES = 1 << 20;
 
     private final Kv kv;
