@@ -6,8 +6,14 @@ import dev.pharos.cli.runtime.Command;
 import dev.pharos.cli.runtime.ExitException;
 import dev.pharos.cli.runtime.RunningCommand;
 import dev.pharos.cli.services.registry.InstanceRecord;
+import dev.pharos.client.kv.Get;
+import dev.pharos.client.model.CallFailedException;
+import dev.pharos.client.model.KeyValue;
+import dev.pharos.wire.registry.DiscoveryJsonCodec;
+import dev.pharos.wire.registry.DiscoveryKeys.KeyType;
 import dev.pharos.wire.registry.InstanceOverride;
 import dev.pharos.wire.registry.InstanceStatus;
+import dev.pharos.wire.registry.MalformedValueException;
 import dev.pharos.wire.registry.ServiceInstance;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +25,7 @@ import java.util.Optional;
  */
 public final class AdjustInstanceCommand implements Command {
     private static final Optional<InstanceStatus> DRAINING = Optional.of(InstanceStatus.DRAINING);
+    private static final int MAX_EARLIER_OVERRIDES = 100;
     private static final Flag FOR =
             Flag.duration("for", "0s", "remove the override after this time; 0s keeps it until a reset");
     private static final Flag REASON = Flag.string("reason", "", "a note for your colleagues, shown by list and show");
@@ -91,7 +98,6 @@ public final class AdjustInstanceCommand implements Command {
             context.requireNames(service, id);
             Optional<InstanceRecord> before =
                     command.arguments().isTrue("ahead") ? Optional.empty() : Optional.of(context.instance(service, id));
-            // Followers acknowledge only the change that starts a drain, so a repeated command waits for that one.
             Optional<InstanceRecord> drained = before.filter(record ->
                     record.override().flatMap(InstanceOverride::status).equals(DRAINING));
             boolean isRepeat = time.isEmpty()
@@ -101,11 +107,9 @@ public final class AdjustInstanceCommand implements Command {
             InstanceStatusPrinter.print(context, service, id);
             if (status.equals(DRAINING)
                     && before.filter(AdjustInstanceCommand::drainsItself).isEmpty()) {
-                awaitFollowers(
-                        command,
-                        context,
-                        service,
-                        drained.map(InstanceRecord::overrideRevision).orElse(revision));
+                long start =
+                        drained.map(record -> startOfDrain(context, record)).orElse(revision);
+                awaitFollowers(command, context, service, start);
             }
         }
     }
@@ -115,6 +119,30 @@ public final class AdjustInstanceCommand implements Command {
                 && record.override()
                         .filter(stored -> wanted.withDefaultsFrom(stored).equals(stored))
                         .isPresent();
+    }
+
+    /** Followers acknowledge only the change that starts a drain, so a repeated command must wait for that one. */
+    private static long startOfDrain(ServicesContext context, InstanceRecord record) {
+        Get override = Get.key(context.keys().key(record.service(), KeyType.OVERRIDE, record.id()));
+        long start = record.overrideRevision();
+        try {
+            for (int step = 0; step < MAX_EARLIER_OVERRIDES; step++) {
+                Optional<KeyValue> earlier = context.client()
+                        .kv()
+                        .get(override.atRevision(start - 1))
+                        .first()
+                        .filter(pair -> DiscoveryJsonCodec.decodeOverride(pair.value())
+                                .status()
+                                .equals(DRAINING));
+                if (earlier.isEmpty()) {
+                    break;
+                }
+                start = earlier.get().modRevision();
+            }
+        } catch (CallFailedException | MalformedValueException unknown) {
+            // A later revision can only make the wait longer.
+        }
+        return start;
     }
 
     private static boolean drainsItself(InstanceRecord record) {
