@@ -160,12 +160,18 @@ public final class QuotaCommands {
         ProgressLine progress = command.progress();
         Set<String> revoked = new HashSet<>();
         List<String> failures = new ArrayList<>();
-        // Only the member that granted a lease knows its address.
         try (ServicesContext context = ServicesContext.connect(command)) {
             for (Endpoint endpoint : context.client().endpoints()) {
                 try (Client member = context.client().forEndpoint(endpoint)) {
-                    clean(subject, new ConsolePages(member, context.timeout()), revoked, progress)
-                            .ifPresent(failures::add);
+                    Optional<String> problem =
+                            clean(subject, new ConsolePages(member, context.timeout()), revoked, progress);
+                    // Each member knows all leases of a user, but only the one that granted a lease knows its address.
+                    if (subject.kind() == Kind.USER) {
+                        failures.clear();
+                        problem.ifPresent(failures::add);
+                        break;
+                    }
+                    problem.ifPresent(failures::add);
                 } catch (CallFailedException failure) {
                     failures.add(endpoint + ": " + failure.getMessage());
                 }
