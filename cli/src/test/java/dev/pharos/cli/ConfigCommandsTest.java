@@ -170,6 +170,17 @@ final class ConfigCommandsTest {
     }
 
     @Test
+    void a_rollback_of_an_application_needs_a_version_after_a_newer_push_of_a_shared_file() throws Exception {
+        for (String file : List.of("orders.yml", "orders-test.yml", "application.yml")) {
+            write(file, "days: 1");
+            push("");
+        }
+
+        assertRefused("config rollback --application orders --yes", "rollback 3 --application application or");
+        cluster.succeed("config rollback 3 --application application --yes");
+    }
+
+    @Test
     void a_rollback_changes_only_the_files_of_its_version_and_its_application() throws Exception {
         for (String value : List.of("1", "2")) {
             for (String name : List.of("orders.yml", "orders-dev.yml", "orders2.yml", "pay.yml")) {
@@ -347,7 +358,10 @@ final class ConfigCommandsTest {
                         .filter(line -> line.matches("orders .* 1 +refused +config/orders/days: days must.*"))
                         .count()
                 == 2);
-        assertRefused("config status orders", "2 of 2 instances have refused");
+        Await.until(() -> {
+            ProgramResult status = cluster.run("config status orders");
+            return status.status() == 1 && status.err().contains("2 of 2 instances have refused");
+        });
         assertRefused("config status ordres --wait 1ms", "Check the name");
         root.kv().put("config/orders/days", "2");
         Await.until(() -> cluster.run("config status application").status() == 0);

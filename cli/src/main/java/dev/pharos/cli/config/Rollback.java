@@ -43,7 +43,22 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                     + " history. To revert the last push, run: "
                     + command(Long.toString(push.get().number())));
         }
+        requireNoNewerSharedChange(push.get().number());
         return push.get().number();
+    }
+
+    /** The application also reads the shared files, so a newer change of those may be the one that hurts it. */
+    private void requireNoNewerSharedChange(long push) {
+        Rollback shared = new Rollback(store, state, Optional.of(ConfigFolder.SHARED_APPLICATION));
+        for (ConfigVersion newer :
+                state.versions().tailMap(push, false).descendingMap().values()) {
+            List<String> files = shared.selected(state.changesOf(newer));
+            if (application.isPresent() && !files.isEmpty()) {
+                throw refusal("version " + newer.number() + " is newer than the last push for " + application.get()
+                        + ", and changed " + String.join(", ", files) + ", which all applications read. Run either "
+                        + shared.command(Long.toString(newer.number())) + " or " + command(Long.toString(push)));
+            }
+        }
     }
 
     /** Returns the present files, with those that one version changed as they were before it. */

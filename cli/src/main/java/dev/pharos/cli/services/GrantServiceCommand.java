@@ -129,7 +129,7 @@ public final class GrantServiceCommand implements Command {
         grants.put(keys.typePrefix(name, DiscoveryKeys.KeyType.INSTANCE), Permission.Type.READWRITE);
         calls.forEach(other -> grants.put(keys.consumerAckPrefix(other), Permission.Type.READWRITE));
         if (command.arguments().isTrue("config")) {
-            grants.put(ConfigFolder.DEFAULT.prefix() + "application", Permission.Type.READ);
+            grants.put(ConfigFolder.DEFAULT.prefix() + ConfigFolder.SHARED_APPLICATION, Permission.Type.READ);
             grants.put(ConfigFolder.DEFAULT.prefix() + name, Permission.Type.READ);
             grants.put(ConfigFolder.DEFAULT.reports(name), Permission.Type.READWRITE);
         }

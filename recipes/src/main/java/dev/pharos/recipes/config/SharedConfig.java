@@ -72,7 +72,7 @@ public final class SharedConfig<T> implements AutoCloseable {
         }
         ConfigFolder folder = new ConfigFolder(options.prefix());
         List<ConfigScope> scopes =
-                ConfigScope.all(folder, List.of("application", application), options.profiles(), ",");
+                ConfigScope.all(folder, List.of(ConfigFolder.SHARED_APPLICATION, application), options.profiles(), ",");
         Function<SortedMap<String, ConfigEntry>, T> bind =
                 files -> bind(binder, new ConfigValues(scopes, options.profiles(), files), files.keySet());
         ConfigFollower follower = new ConfigFollower(

@@ -17,6 +17,9 @@ import java.util.Locale;
 public record ConfigFolder(String prefix) {
     public static final ConfigFolder DEFAULT = new ConfigFolder("config/");
 
+    /** The name of the files and keys that all applications read. */
+    public static final String SHARED_APPLICATION = "application";
+
     public ConfigFolder {
         prefix = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
     }
