@@ -19,7 +19,12 @@ import dev.pharos.kvstore.datadir.DataDir;
 import dev.pharos.kvstore.datadir.DurableDirectories;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.testkit.jvm.TestJvm;
+import dev.pharos.testkit.port.FreePort;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -27,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -146,7 +152,8 @@ final class BackupRestoreTest {
             }
         }
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("The cluster had the same");
-        assertThat(refuse("--to " + (revisions.get(59) + 2))).contains("use --to " + (revisions.get(59) + 1));
+        assertThat(refuse("--to " + (revisions.get(59) + 2)))
+                .contains("doesn't go that far", "use --to " + (revisions.get(59) + 1));
     }
 
     @Test
@@ -179,6 +186,74 @@ final class BackupRestoreTest {
     }
 
     @Test
+    @Tag("long")
+    void a_running_backup_explains_a_missing_login() throws Exception {
+        Process process = startBackup(backup.toString(), Map.of());
+        try {
+            Await.until(() -> Files.exists(backup.resolve("latest")));
+            cluster.withUsers();
+            awaitLog("requires a login that this backup does not have yet");
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_backup_that_is_stopped_before_it_has_reached_its_bucket_fails() throws Exception {
+        int port = FreePort.next();
+        Process process = startBackup(
+                "s3://bucket/backup",
+                Map.of(
+                        "AWS_ENDPOINT_URL", "http://127.0.0.1:" + port,
+                        "AWS_ACCESS_KEY_ID", "id",
+                        "AWS_SECRET_ACCESS_KEY", "secret"));
+        try {
+            awaitLog("keeps trying");
+            // The backup listens for signals from its second attempt on.
+            try (ServerSocket bucket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                bucket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+                bucket.accept().close();
+            }
+            process.toHandle().destroy();
+            assertThat(process.waitFor()).isOne();
+            awaitLog("nothing was backed up");
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    private Process startBackup(String place, Map<String, String> environment) throws IOException {
+        List<String> command = TestJvm.command(PharosMain.class.getName(), "-Djava.io.tmpdir=" + folder);
+        command.addAll(
+                List.of("backup", "--to", place, "--endpoints", cluster.member(1).endpoint()));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectError(folder.resolve("log").toFile());
+        builder.environment().keySet().removeIf(name -> name.matches("(ETCDCTL|AWS)_.*"));
+        builder.environment().putAll(environment);
+        return builder.start();
+    }
+
+    private void awaitLog(String text) throws IOException {
+        Await.until(text, () -> Files.readString(folder.resolve("log")).contains(text));
+    }
+
+    @Test
+    @Tag("long")
+    @Tag("etcd")
+    void each_single_backup_of_etcd_stores_a_snapshot() throws Exception {
+        EtcdProcess.requireInstalled();
+        try (EtcdProcess etcd = EtcdProcess.start(folder.resolve("etcd"));
+                Client writer = Client.connect(etcd.endpoint())) {
+            for (String key : List.of("a", "b")) {
+                writer.kv().put(key, "");
+                backUp("--endpoints " + etcd.endpoint());
+            }
+        }
+        assertThat(cluster.succeed("backup verify --offline --from " + backup)).contains("2 keys");
+    }
+
+    @Test
     void no_lease_goes_on_and_the_member_waits_for_the_holders_once() throws Exception {
         backUp("");
         long brief = client.leases().grant(Duration.ofSeconds(2));
@@ -188,6 +263,7 @@ final class BackupRestoreTest {
                         Put.of("brief", "").withLease(brief),
                         Put.of("lasting", "").withLease(lasting)));
         backUp("");
+        assertThat(tryRestore("").out()).contains("TTL is longer than 0s stay listed for one more TTL");
         Path dir = folder.resolve("restored");
         // Longer than the TTL that stands in for that of the brief lease, if it has expired by now.
         cluster.succeed("restore --lease-wait 61s --from " + backup + " --data-dir " + dir);
@@ -311,7 +387,7 @@ final class BackupRestoreTest {
         client.kv().compact(put("a", "3"));
         backUp("");
         assertThat(cluster.succeed("backup list --from " + backup).lines()).hasSize(3);
-        assertThat(refuse("--to " + skipped)).contains("use --to " + first);
+        assertThat(refuse("--to " + skipped)).contains("has a gap at that moment", "use --to " + first);
         assertThat(cluster.succeed("backup verify --from " + backup)).contains("revision " + (skipped + 1));
 
         Path oldest = files("snapshots").get(0);

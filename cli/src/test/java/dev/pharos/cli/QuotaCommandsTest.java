@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,6 +119,52 @@ final class QuotaCommandsTest {
                 "quota clean user leaky --yes --command-timeout 100ms --endpoints 127.0.0.1:" + FreePort.next());
         assertThat(unreachable.err()).contains("some leases may be left");
         assertThat(unreachable.status()).isOne();
+    }
+
+    @Test
+    void a_cleanup_fails_while_the_client_keeps_leaking() throws Exception {
+        site.addUser("busy", "busy/");
+        Client busy = site.connect("busy", 1);
+        AtomicBoolean isLeaking = new AtomicBoolean(true);
+        CompletableFuture<Void> leak = CompletableFuture.runAsync(() -> {
+            while (isLeaking.get()) {
+                busy.leases().grant(HOUR);
+            }
+        });
+        try {
+            // A cleanup succeeds if it happens to fit between two grants.
+            Await.until(() -> {
+                ProgramResult result = site.run("quota clean user busy --yes");
+                return result.status() == 1 && result.err().contains("still creates leases without keys");
+            });
+        } finally {
+            isLeaking.set(false);
+            leak.join();
+        }
+    }
+
+    @Test
+    void the_cleanup_of_an_address_needs_all_members() throws Exception {
+        String clean = "quota clean address 10.0.0.9 --yes";
+        site.succeed(clean);
+
+        ProgramResult partial = site.run(clean + " --endpoints " + site.member(1).endpoint());
+
+        assertThat(partial.status()).isOne();
+        assertThat(partial.err()).contains("name all members in --endpoints");
+    }
+
+    @Test
+    void a_drain_of_the_site_says_how_far_it_got_before_a_quota_stopped_it() throws Exception {
+        site.succeed("services settings first export=true");
+        site.succeed("services settings second export=true");
+        limit("prefix discovery/second/ --bytes 1");
+
+        ProgramResult drain = site.run("sites drain --wait 0s");
+
+        assertThat(drain.status()).isOne();
+        assertThat(drain.err()).contains("only 1 of 2 services were changed", "quota exceeded");
+        assertThat(site.succeed("sites undrain")).isEqualTo("Undrained: first\n");
     }
 
     @Test

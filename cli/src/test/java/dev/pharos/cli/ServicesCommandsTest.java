@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the short commands of {@code pharos services} in this JVM. */
 @Timeout(120)
@@ -211,7 +213,9 @@ final class ServicesCommandsTest {
                             no instance of orders is available now
                             Error: the change is made, but not all of the 2 programs that follow orders have noticed it
                             """);
-            assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).contains("not all of the 2 programs");
+            ProgramResult repeated = run("drain", "orders", "b", "--wait", "1ms");
+            assertThat(repeated.status()).isOne();
+            assertThat(repeated.err()).contains("not all of the 2 programs");
             client.kv().delete("discovery.followers/orders/hanging");
         }
     }
@@ -228,6 +232,41 @@ final class ServicesCommandsTest {
         assertThat(run("register", "a", "b").status()).isEqualTo(128);
         assertThat(run("register", "a", "--port", "80").err())
                 .isEqualTo("Error: a port must have the form NAME=VALUE: 80\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "services drain a/b c, a/b",
+        "services reset a/b c, a/b",
+        "services list a/b, a/b",
+        "services watch a/b, a/b",
+        "services grant a/b, a/b",
+        "services list --site Far, Far",
+        "services list --command-timeout soon, soon",
+        "sites accept Far, Far",
+        "quota set prefix x/ --keys many, many",
+        "quota set prefix x/ --keys -1, must not be negative",
+        "backup --once --to ftp://host, ftp://host",
+        "restore --from none --data-dir none --initial-cluster m1=nowhere, nowhere"
+    })
+    void an_invalid_value_is_a_usage_error(String line, String reason) throws InterruptedException {
+        ProgramResult result = pharos(Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint()), line.split(" "));
+
+        assertThat(result.status()).as(result.err()).isEqualTo(128);
+        assertThat(result.err()).contains(reason);
+    }
+
+    @Test
+    void stored_settings_that_are_unreadable_or_full_are_not_a_usage_error() throws InterruptedException {
+        put("orders/settings", "hello");
+        ProgramResult unreadable = run("settings", "orders", "mode=tcp");
+        assertThat(unreadable.status()).isOne();
+        assertThat(unreadable.err()).startsWith("Error: ").contains("hello");
+
+        put("orders/settings", "{note:" + "x".repeat(64 * 1024 - 20) + "}");
+        ProgramResult full = run("settings", "orders", "balance=leastconn");
+        assertThat(full.status()).isOne();
+        assertThat(full.err()).contains("a record may have");
     }
 
     @Test
@@ -294,6 +333,9 @@ final class ServicesCommandsTest {
         assertThat(runSuccessfully("settings", "orders")).isEqualTo("failover=far\n");
         client.kv().put(site.reportKey("config/kept/"), report);
         client.kv().put(site.reportKey("config/"), report);
+        client.kv().put(site.reportKey("config/x"), report);
+        assertThat(sites("remove", "far", "--prefix=config/x", "--yes").out()).startsWith("Removed only the link");
+        assertThat(client.kv().get("sites/far/config/x")).isPresent();
         assertThat(sites("remove", "far", "--prefix=config/", "--yes").status()).isZero();
         assertThat(client.kv().get(Get.prefix("sites/far/config/")).keyValues())
                 .extracting(pair -> pair.key().toUtf8())

@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterCommandTest {
     private static final String ENDS_AT_ONCE = "echo \"cannot start: $*\"; exit 3\n";
 
+    /** {@link ClusterShell} recognizes this process by its working directory, and kills it. */
+    private static final String NEVER_SERVES = "cd \"${0%/*}\" && exec sleep 1000\n";
+
     @TempDir
     private Path folder;
 
@@ -34,6 +37,11 @@ class ClusterCommandTest {
     private static Ended done(Ended ended) {
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended;
+    }
+
+    private static void assertFailed(Ended ended, String reason) {
+        assertThat(ended.exitCode()).as("%s", ended).isOne();
+        assertThat(ended.err()).contains(reason);
     }
 
     @Test
@@ -78,9 +86,18 @@ class ClusterCommandTest {
                     .extracting(Row::pid)
                     .isEqualTo(rows.stream().map(Row::pid).toList());
 
+            try (ClusterShell other = ClusterShell.with(folder.resolve("other"), NEVER_SERVES)) {
+                assertFailed(other.run("start", "1", "--wait", "1ms"), "m1 does not serve");
+                Ended repeated = other.run("start", "--wait", "1ms");
+                assertThat(repeated.out()).contains("m1 runs already");
+                assertFailed(repeated, "m1 does not serve");
+                assertFailed(other.run("join", rows.get(0).clients(), "m1"), "m1 that belongs to another cluster");
+            }
+
             done(shell.run("stop"));
             done(shell.run("stop"));
             assertThat(shell.status()).extracting(Row::health).containsOnly("stopped");
+            assertFailed(shell.run("status"), "cannot serve: 0 of its 3 members are running");
             assertThat(rows).noneMatch(row -> ClusterShell.runs(row.pid()));
 
             done(shell.run("start"));
@@ -119,7 +136,6 @@ class ClusterCommandTest {
             assertThat(shell.status()).extracting(Row::pid).doesNotContainAnyElementsOf(before);
             done(shell.run("pause", "m3"));
             done(shell.run("stop"));
-            assertThat(shell.run("status").exitCode()).isOne();
         }
     }
 

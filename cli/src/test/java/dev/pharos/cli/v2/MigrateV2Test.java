@@ -166,6 +166,12 @@ final class MigrateV2Test {
         assertThat(run("migrate-v2 --prefix /v2 --prune").out()).endsWith(" 0 deleted\n");
         assertThat(run("migrate-v2 --prefix /v2 --prune --hidden /_h").err()).isEqualTo("kept 1" + advice);
         assertThat(v3Keys()).containsKeys("/v2/_h/kept", "/v2/_h/_inner/kept").doesNotContainKey("/v2/_h/removed");
+
+        ProgramResult mistyped = run("migrate-v2 --prefix /v2 --hidden /_typo");
+        assertThat(mistyped.status()).isOne();
+        assertThat(mistyped.err()).contains("check --hidden: v2 has no /_typo");
+        assertThat(run("migrate-v2 --prefix /v2 --hidden /_typo --prune").status())
+                .isZero();
     }
 
     @Test
