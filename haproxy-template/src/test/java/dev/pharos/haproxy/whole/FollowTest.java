@@ -430,7 +430,7 @@ final class FollowTest {
     }
 
     @Test
-    void files_can_be_generated_for_any_program() throws Exception {
+    void files_can_be_generated_once_for_any_program_but_not_from_the_saved_copy_alone() throws Exception {
         Path list = folder.resolve("list");
         Path from = Files.writeString(folder.resolve("list.txt"), """
                 {% for one in instances("%s") %}
@@ -439,19 +439,28 @@ final class FollowTest {
                 """.replace("%s", service));
         try (Registration first = discovery.register(offer(a))) {
             first.registered().join();
-            String[] words = {
-                "run",
-                "--once",
-                "--endpoints=" + cluster.endpoint(),
-                "--home=" + folder.resolve("other"),
-                "--template=" + from + ":" + list,
-                "--check=grep -q 127 {file}",
-                "--reload=cp " + list + " " + list + ".read"
-            };
-            PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
-            assertThat(HaproxyTemplateCommands.execute(words, nowhere, nowhere)).isZero();
+            assertThat(runOnce(from, list, cluster.endpoint(), "30s")).isZero();
             assertThat(Path.of(list + ".read")).hasContent("127.0.0.1:" + a.port() + "\n");
+
+            // The saved copy is used after 3 seconds.
+            assertThat(runOnce(from, list, "127.0.0.1:1", "4s")).isOne();
+            assertThat(list).hasContent("127.0.0.1:" + a.port() + "\n");
         }
+    }
+
+    private static int runOnce(Path from, Path list, String endpoint, String patience) {
+        String[] words = {
+            "run",
+            "--once",
+            "--endpoints=" + endpoint,
+            "--patience=" + patience,
+            "--home=" + folder.resolve("other"),
+            "--template=" + from + ":" + list,
+            "--check=grep -q 127 {file}",
+            "--reload=cp " + list + " " + list + ".read"
+        };
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        return HaproxyTemplateCommands.execute(words, nowhere, nowhere);
     }
 
     private Traffic traffic(Set<String> servers) throws InterruptedException {

@@ -1,0 +1,32 @@
+package dev.pharos.haproxy.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(120)
+final class HaproxyTemplateCommandsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "resume, 1, give the --home of the running haproxy-template",
+        "generations, 1, give the --home of the running haproxy-template",
+        "run --once --exec, 2, --once would leave HAProxy",
+        "run --once --hook=true, 2, --hook does not run with --once",
+        "run --once --publish=lb-1, 2, --publish needs a name",
+        "run --status=nowhere, 2, --status is HOST:PORT"
+    })
+    void a_command_that_cannot_do_its_job_fails(String line, int status, String reason, @TempDir Path home) {
+        StringWriter output = new StringWriter();
+        PrintWriter out = new PrintWriter(output, true);
+        String[] words = (line + " --endpoints=127.0.0.1:1 --home=" + home).split(" ");
+
+        assertThat(HaproxyTemplateCommands.execute(words, out, out)).isEqualTo(status);
+        assertThat(output.toString()).contains(reason);
+    }
+}
