@@ -10,6 +10,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Get;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testkit.await.Await;
+import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -120,6 +121,23 @@ final class EurekaTest {
         }
     }
 
+    /** While all changes are recent, a short delta differs from a full one only in listing them in their order. */
+    @Test
+    void only_the_client_that_has_fetched_before_gets_a_short_delta() throws Exception {
+        register("ordered", "z-early", "");
+        await(() -> ONE.get("apps/ORDERED/z-early").json());
+        register("ordered", "a-late", "");
+        await(() -> ONE.get("apps/ORDERED/a-late").json());
+        ApiClient known = ONE.with("X-Forwarded-For", "10.0.1.7");
+        known.get("apps");
+        ONE.get("apps");
+
+        assertThat(known.get("apps/delta").body()).containsSubsequence("host-z-early", "host-a-late");
+        assertThat(ONE.with("X-Forwarded-For", "10.0.1.8").get("apps/delta").body())
+                .containsSubsequence("host-a-late", "host-z-early");
+        assertThat(fetchDeltaOnNewConnection()).containsSubsequence("host-a-late", "host-z-early");
+    }
+
     @Test
     @Tag("nightly")
     @Timeout(400)
@@ -142,11 +160,15 @@ final class EurekaTest {
 
         assertThat(regular.with("X-Forwarded-For", "10.0.0.8").get("apps/delta").body())
                 .contains("QUIET");
+        assertThat(fetchDeltaOnNewConnection()).contains("QUIET");
+    }
+
+    private static String fetchDeltaOnNewConnection() throws IOException {
         try (Socket other = new Socket(InetAddress.getLoopbackAddress(), ONE.port())) {
             String request = String.join(
                     "\r\n", "GET /eureka/apps/delta HTTP/1.1", "Host: localhost", "Connection: close", "", "");
             other.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-            assertThat(other.getInputStream()).asString(StandardCharsets.UTF_8).contains("QUIET");
+            return new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
