@@ -8,6 +8,7 @@ import dev.pharos.kvstore.datadir.UnusableDataDirException;
 import dev.pharos.server.config.ConfigReader;
 import dev.pharos.server.config.ConfigResult;
 import dev.pharos.server.config.ServerOptions;
+import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.network.ListenException;
 import dev.pharos.server.observation.log.LogFormat;
 import dev.pharos.server.observation.log.LogLevel;
@@ -18,16 +19,21 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class PreflightCheckTest {
@@ -125,6 +131,26 @@ class PreflightCheckTest {
                 .isInstanceOf(UnusableDataDirException.class)
                 .hasMessageContaining(folder + " belongs to something else, for it has PG_VERSION, base: choose");
         assertThat(folder.resolve("member")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({".sst, 20", ".wal, 100"})
+    void a_damaged_file_is_reported_as_a_problem_of_the_data_directory(String suffix, int position) throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(folder)) {
+            cluster.member(0).stop();
+            try (Stream<Path> files = Files.walk(folder)) {
+                for (Path file :
+                        files.filter(each -> each.toString().endsWith(suffix)).toList()) {
+                    try (FileChannel bytes = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                        bytes.write(UTF_8.encode("damage"), position);
+                    }
+                }
+            }
+            assertThatThrownBy(() -> cluster.member(0).start())
+                    .satisfies(failure -> assertThat(PreflightCheck.describe(failure))
+                            .as("%s", failure)
+                            .isEqualTo("the data directory cannot be used"));
+        }
     }
 
     @Test
