@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.error.EtcdError;
 import io.grpc.Status;
+import java.io.EOFException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,14 @@ final class CallFailedExceptionTest {
         CallFailedException closure = CallFailedException.clientClosed(Outcome.NOT_APPLIED);
         assertThat(closure.isTransient()).isFalse();
         assertThat(closure.isClientClosed()).isTrue();
+    }
+
+    @Test
+    void a_connection_failure_without_a_message_is_described() {
+        assertThat(ErrorHints.describeConnectionFailure(Status.UNAVAILABLE.withCause(new ClosedChannelException())))
+                .isEqualTo("the connection was closed before the server answered");
+        assertThat(ErrorHints.describeConnectionFailure(Status.UNAVAILABLE.withCause(new EOFException())))
+                .isEqualTo("java.io.EOFException");
     }
 
     @Test
