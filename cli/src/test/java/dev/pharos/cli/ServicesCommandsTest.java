@@ -244,6 +244,7 @@ final class ServicesCommandsTest {
         "services list --site Far, Far",
         "services list --command-timeout soon, soon",
         "sites accept Far, Far",
+        "top --once --window day, window",
         "quota set prefix x/ --keys many, many",
         "quota set prefix x/ --keys -1, must not be negative",
         "backup --once --to ftp://host, ftp://host",

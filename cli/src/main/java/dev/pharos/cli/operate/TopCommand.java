@@ -98,14 +98,18 @@ public final class TopCommand implements Command {
                 .map(Column::field)
                 .findAny()
                 .orElse(sort);
-        return new ConsolePages(context)
-                .get(
-                        "top",
-                        Map.of(
-                                "window",
-                                Map.of("1m", "minute", "1h", "hour").getOrDefault(window, window),
-                                "sort",
-                                field));
+        try {
+            return new ConsolePages(context)
+                    .get(
+                            "top",
+                            Map.of(
+                                    "window",
+                                    Map.of("1m", "minute", "1h", "hour").getOrDefault(window, window),
+                                    "sort",
+                                    field));
+        } catch (IllegalArgumentException rejectedByTheServer) {
+            throw ExitException.badArguments(String.valueOf(rejectedByTheServer.getMessage()));
+        }
     }
 
     private static JsonObject awaitCount(RunningCommand command, ServicesContext context, JsonObject first)
