@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.pharos.cli.golden.ProgramResult;
 import dev.pharos.client.Client;
 import dev.pharos.client.kv.Compare;
@@ -20,6 +21,8 @@ import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.port.FreePort;
+import dev.pharos.wire.proto.etcdserverpb.LeaseGrantRequest;
+import dev.pharos.wire.proto.etcdserverpb.LeaseRevokeRequest;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.v3lockpb.LockRequest;
 import dev.pharos.wire.proto.v3lockpb.UnlockRequest;
@@ -148,7 +151,8 @@ final class QuotaCommandsTest {
         String clean = "quota clean address 10.0.0.9 --yes";
         site.succeed(clean);
 
-        ProgramResult partial = site.run(clean + " --endpoints " + site.member(1).endpoint());
+        ProgramResult partial =
+                site.run(clean + " --endpoints " + site.member(1).endpoint());
 
         assertThat(partial.status()).isOne();
         assertThat(partial.err()).contains("name all members in --endpoints");
@@ -294,6 +298,30 @@ final class QuotaCommandsTest {
         client.rpc().kv().put(again, HOUR).join();
 
         assertThatThrownBy(() -> client.rpc().kv().put(again, HOUR).join()).hasMessageContaining("rate limit exceeded");
+    }
+
+    @Test
+    void the_padding_of_lease_requests_counts_as_written() throws Exception {
+        site.addUser("padding", "padding/");
+        limit("user padding --bytes-per-second 10");
+        var leases = site.connect("padding", 1).rpc().leases();
+        var padding = UnknownFieldSet.newBuilder()
+                .mergeLengthDelimitedField(99, ByteString.copyFrom(new byte[100_000]))
+                .build();
+
+        var grant = LeaseGrantRequest.newBuilder()
+                .setTTL(600)
+                .setUnknownFields(padding)
+                .build();
+        long id = leases.grant(grant, HOUR).join().getID();
+
+        assertThatThrownBy(() -> leases.grant(grant, HOUR).join()).hasMessageContaining("rate limit exceeded");
+        var revoke = LeaseRevokeRequest.newBuilder().setID(id);
+        assertThatThrownBy(() -> leases.revoke(
+                                revoke.clone().setUnknownFields(padding).build(), HOUR)
+                        .join())
+                .hasMessageContaining("rate limit exceeded");
+        leases.revoke(revoke.build(), HOUR).join();
     }
 
     @Test

@@ -4,10 +4,10 @@ import com.google.protobuf.MessageLite;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequestOrBuilder;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
-import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** All that a write may change. Its conditions are decided later, so this has both branches of a transaction. */
 public final class RequestedChanges implements Rpc.Footprint {
@@ -20,23 +20,32 @@ public final class RequestedChanges implements Rpc.Footprint {
     private boolean grantsLease;
     private long revokedLease;
     private long v2Bytes;
-    private MessageLite request = TxnRequest.getDefaultInstance();
+    private @Nullable MessageLite request;
 
     private RequestedChanges() {}
 
     public static RequestedChanges of(InternalRaftRequestOrBuilder command) {
         RequestedChanges changes = new RequestedChanges();
         Rpc.visitCommand(command, changes);
-        changes.request =
-                command.hasTxn() ? command.getTxn() : command.hasPut() ? command.getPut() : command.getDeleteRange();
+        changes.request = requestOf(command);
         changes.grantsLease = command.hasLeaseGrant();
         changes.revokedLease = command.getLeaseRevoke().getID();
-        changes.isLimited = command.hasPut()
-                || command.hasTxn()
-                || command.hasDeleteRange()
-                || command.hasLeaseGrant()
-                || command.hasLeaseRevoke();
+        changes.isLimited = changes.request != null;
         return changes;
+    }
+
+    /** Returns the client's own message, which may be padded; null for the commands of administrators. */
+    private static @Nullable MessageLite requestOf(InternalRaftRequestOrBuilder command) {
+        if (command.hasPut()) {
+            return command.getPut();
+        } else if (command.hasTxn()) {
+            return command.getTxn();
+        } else if (command.hasDeleteRange()) {
+            return command.getDeleteRange();
+        } else if (command.hasLeaseGrant()) {
+            return command.getLeaseGrant();
+        }
+        return command.hasLeaseRevoke() ? command.getLeaseRevoke() : null;
     }
 
     /** Returns the keys that a request may write. The ranges in which a service creates keys count as deletions. */
@@ -92,6 +101,6 @@ public final class RequestedChanges implements Rpc.Footprint {
 
     /** Returns by how much the request is longer than a small one. Long conditions fill the log, too. */
     long excessBytes() {
-        return Math.max(0, request.getSerializedSize() - FREE_BYTES);
+        return request == null ? 0 : Math.max(0, request.getSerializedSize() - FREE_BYTES);
     }
 }

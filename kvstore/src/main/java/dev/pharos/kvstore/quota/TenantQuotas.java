@@ -171,7 +171,7 @@ public final class TenantQuotas implements ChangeBatchListener {
      */
     private static boolean isCleanup(RequestedChanges changes, Set<QuotaAccount> payers, ReplicatedState now) {
         if (changes.revokedLease() != 0) {
-            return now.leases().exists(changes.revokedLease());
+            return changes.excessBytes() == 0 && now.leases().exists(changes.revokedLease());
         }
         ReadView view = now.store().view();
         boolean isStopped = payers.stream().anyMatch(payer -> payer.quota().limit(Limit.WRITES_PER_SECOND) == 0);
