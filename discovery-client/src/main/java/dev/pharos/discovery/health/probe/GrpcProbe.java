@@ -27,6 +27,9 @@ public final class GrpcProbe implements Probe {
                     .setResponseMarshaller(ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
                     .build();
 
+    /** A valid response has two bytes, and an agent may run thousands of checks against untrusted servers. */
+    private static final int MAX_RESPONSE_BYTES = 1024;
+
     private static final int SERVING = 1;
     private static final int NOT_SERVING = 2;
 
@@ -78,7 +81,9 @@ public final class GrpcProbe implements Probe {
         }
         ManagedChannel current = channel;
         if (current == null) {
-            current = Grpc.newChannelBuilder(target, credentials).build();
+            current = Grpc.newChannelBuilder(target, credentials)
+                    .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+                    .build();
             channel = current;
         }
         // Otherwise the probe could miss a server's return for up to two minutes.

@@ -2,8 +2,8 @@ package dev.pharos.discovery.health.probe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,8 +11,12 @@ import java.net.http.HttpClient.Redirect;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 
 /**
  * Sends an HTTP request. Redirects aren't followed, and no proxy is used, unless the given client does so. Connections
@@ -39,6 +43,57 @@ public record HttpProbe(
                 .followRedirects(Redirect.NEVER)
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .build();
+    }
+
+    /** Reads the beginning of a body. Unlike a read from a stream, the wait for it can be interrupted. */
+    private static final class BodyStart implements HttpResponse.BodySubscriber<String> {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+        private final CompletableFuture<String> text = new CompletableFuture<>();
+        private volatile boolean isEnded;
+
+        @Override
+        public void onSubscribe(Flow.Subscription source) {
+            subscription.complete(source);
+            source.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> buffers) {
+            for (ByteBuffer buffer : buffers) {
+                byte[] part = new byte[Math.min(buffer.remaining(), MAX_BODY_BYTES - bytes.size())];
+                buffer.get(part);
+                bytes.writeBytes(part);
+            }
+            if (bytes.size() == MAX_BODY_BYTES) {
+                text.complete(bytes.toString(UTF_8));
+                stop();
+            }
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            isEnded = true;
+            text.completeExceptionally(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            isEnded = true;
+            text.complete(bytes.toString(UTF_8));
+        }
+
+        @Override
+        public CompletionStage<String> getBody() {
+            return text;
+        }
+
+        /** Closes the connection if the body has not ended. */
+        void stop() {
+            if (!isEnded) {
+                CompletableFuture<?> unused = subscription.thenAccept(Flow.Subscription::cancel);
+            }
+        }
     }
 
     public HttpProbe {
@@ -83,15 +138,16 @@ public record HttpProbe(
 
     @Override
     public ProbeResult check() throws IOException, InterruptedException {
+        BodyStart body = new BodyStart();
         try {
-            HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
-            try (InputStream body = response.body()) {
-                return evaluate(response.statusCode(), new String(body.readNBytes(MAX_BODY_BYTES), UTF_8));
-            }
+            HttpResponse<String> response = client.send(request, headers -> body);
+            return evaluate(response.statusCode(), response.body());
         } catch (ConnectException unreachable) {
             // The exception has no message.
             return ProbeResult.failing(
                     "no connection to " + request.uri().getAuthority().replaceFirst(".*@", ""));
+        } finally {
+            body.stop();
         }
     }
 

@@ -3,6 +3,8 @@ package dev.pharos.discovery.health.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.tls.TestCertificate;
 import io.grpc.ChannelCredentials;
@@ -12,9 +14,13 @@ import io.grpc.ServerCredentials;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.TlsServerCredentials;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -73,6 +79,29 @@ final class ConnectionProbesTest {
         whole.close();
         orders.close();
         assertThatThrownBy(whole::check).isInstanceOf(IllegalStateException.class);
+        stop(server);
+    }
+
+    @Test
+    void grpc_rejects_a_large_response() throws Exception {
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0))
+                .addService(new HealthGrpc.HealthImplBase() {
+                    @Override
+                    public void check(HealthCheckRequest request, StreamObserver<HealthCheckResponse> call) {
+                        UnknownFieldSet padding = UnknownFieldSet.newBuilder()
+                                .mergeLengthDelimitedField(9, ByteString.copyFrom(new byte[10_000]))
+                                .build();
+                        call.onNext(HealthCheckResponse.newBuilder()
+                                .setUnknownFields(padding)
+                                .build());
+                        call.onCompleted();
+                    }
+                })
+                .build()
+                .start();
+        GrpcProbe probe = GrpcProbe.of("127.0.0.1:" + server.getPort());
+        assertThatThrownBy(probe::check).hasMessageContaining("RESOURCE_EXHAUSTED");
+        probe.close();
         stop(server);
     }
 

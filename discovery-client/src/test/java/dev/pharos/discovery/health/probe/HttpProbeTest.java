@@ -5,10 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.pharos.testkit.await.Await;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +95,31 @@ final class HttpProbeTest {
             }
         });
         assertThat(get("/stream").check().health()).isEqualTo(Health.PASSING);
+    }
+
+    @Test
+    void an_interruption_ends_the_wait_for_a_body_and_closes_the_connection() throws Exception {
+        try (ServerSocket stalling = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<?> check = new FutureTask<>(HttpProbe.get("http://127.0.0.1:" + stalling.getLocalPort())::check);
+            Thread thread = new Thread(check);
+            thread.start();
+            try (Socket socket = stalling.accept()) {
+                socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+                assertThat(socket.getInputStream().read()).isEqualTo('G');
+                socket.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx".getBytes(UTF_8));
+                // The interruption must work at any moment, but only a later one reaches the wait for the body.
+                assertThatThrownBy(() -> check.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+
+                thread.interrupt();
+
+                assertThatThrownBy(() -> check.get(1, TimeUnit.MINUTES)).hasCauseInstanceOf(InterruptedException.class);
+                try {
+                    socket.getInputStream().readAllBytes();
+                } catch (SocketException reset) {
+                    // A connection that is closed with unread bytes is reset.
+                }
+            }
+        }
     }
 
     @Test
