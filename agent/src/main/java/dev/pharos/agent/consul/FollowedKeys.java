@@ -7,6 +7,7 @@ import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.User;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
@@ -346,19 +347,21 @@ final class FollowedKeys {
                                 WatchOptions.range(selection.keys())
                                         .fromRevision(latest().revision() + 1)
                                         .failOnCompaction(),
-                                new WatchListener() {
-                                    @Override
-                                    public void onEvents(WatchBatch batch) {
-                                        loop.execute(Follower.this::refresh);
-                                    }
+                                new Changes());
+            }
+        }
 
-                                    @Override
-                                    public void onEnd(CallFailedException reason) {
-                                        if (!loop.isShutdown()) {
-                                            loop.schedule(Follower.this::restart, RETRY_SECONDS, TimeUnit.SECONDS);
-                                        }
-                                    }
-                                });
+        private final class Changes implements WatchListener, ReloadingListener {
+            @Override
+            public void onEvents(WatchBatch batch) {
+                loop.execute(Follower.this::refresh);
+            }
+
+            @Override
+            public void onEnd(CallFailedException reason) {
+                if (!loop.isShutdown()) {
+                    loop.schedule(Follower.this::restart, RETRY_SECONDS, TimeUnit.SECONDS);
+                }
             }
         }
 

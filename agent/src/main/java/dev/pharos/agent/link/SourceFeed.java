@@ -2,6 +2,7 @@ package dev.pharos.agent.link;
 
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
+import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchEvent;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeoutException;
  */
 // The ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class SourceFeed implements WatchListener, AutoCloseable {
+final class SourceFeed implements WatchListener, ReloadingListener, AutoCloseable {
     private static final int MAX_BYTES = AgentMemoryPlan.LINK_FEED_BYTES;
     private static final int MAX_READS_BEFORE_OPEN = 15;
     private static final int MAX_INTERVALS_BEHIND = 3;

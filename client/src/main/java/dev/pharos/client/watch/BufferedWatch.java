@@ -33,8 +33,8 @@ final class BufferedWatch implements Consumer<WatchNotification> {
         this.epoch = epoch;
     }
 
-    void open(WatchCreateRequest request) {
-        StreamWatch streamWatch = session.stream().open(request, this);
+    void open(WatchCreateRequest request, boolean canReload) {
+        StreamWatch streamWatch = session.stream().open(request, this, canReload);
         watch = streamWatch;
         if (isClosed) {
             streamWatch.cancel();

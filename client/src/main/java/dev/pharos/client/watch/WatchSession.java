@@ -1,5 +1,6 @@
 package dev.pharos.client.watch;
 
+import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.internal.watch.WatchNotification;
@@ -169,7 +170,7 @@ final class WatchSession {
         BufferedWatch next = new BufferedWatch(this, epoch);
         watch = next;
         if (!isEnded) {
-            next.open(client.createRequest(options, deliveredRevision + 1));
+            next.open(client.createRequest(options, deliveredRevision + 1), listener instanceof ReloadingListener);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientTestBase;
 import dev.pharos.client.Requests;
+import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -111,6 +112,30 @@ final class WatcherTest extends ClientTestBase {
         assertThat(changes).hasSize(50).allMatch(WatchEvent::isDelete);
         assertThat(changes)
                 .allMatch(event -> event.previous().orElseThrow().value().length() == large.length());
+    }
+
+    @Test
+    void a_listener_that_can_reload_does_not_wait_for_the_end_of_a_large_revision() {
+        CompletableFuture<Object> first = new CompletableFuture<>();
+        class Reloading implements WatchListener, ReloadingListener {
+            @Override
+            public void onEvents(WatchBatch batch) {
+                first.complete("the whole revision");
+            }
+
+            @Override
+            public void onEnd(CallFailedException reason) {
+                first.complete(reason.description());
+            }
+        }
+        for (int i = 0; i < 14; i++) {
+            kv.put("huge/" + i, "x".repeat(1_000_000));
+        }
+        client.watch(WatchOptions.prefix("huge/").withPrevious().failOnCompaction(), new Reloading());
+
+        kv.delete(Delete.prefix("huge/"));
+
+        assertThat(first.join()).asString().contains("too large for one batch");
     }
 
     @Test

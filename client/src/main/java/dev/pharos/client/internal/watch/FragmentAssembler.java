@@ -24,6 +24,10 @@ final class FragmentAssembler {
         return bufferedBytes;
     }
 
+    int bufferedEvents() {
+        return buffered.size();
+    }
+
     void clear() {
         buffered.clear();
         bufferedBytes = 0;

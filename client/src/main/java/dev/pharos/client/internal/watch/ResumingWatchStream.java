@@ -79,9 +79,10 @@ public final class ResumingWatchStream implements AutoCloseable {
      * Starts a watch at the request's start revision, or with the next change if that is 0.
      *
      * @param listener called on the event loop, so it must not block; each creation on a server comes first
+     * @param canReload whether the watch serves a {@link ReloadingListener}
      */
-    public StreamWatch open(WatchCreateRequest request, Consumer<WatchNotification> listener) {
-        StreamWatch watch = new StreamWatch(this, request, listener);
+    public StreamWatch open(WatchCreateRequest request, Consumer<WatchNotification> listener, boolean canReload) {
+        StreamWatch watch = new StreamWatch(this, request, listener, canReload);
         runOnEventLoop(() -> enqueue(watch));
         return watch;
     }

@@ -18,9 +18,16 @@ public final class StreamWatch {
      */
     private static final long MAX_REVISION_BYTES = 64L << 20;
 
+    /** The memory for one revision of a {@link ReloadingListener}. */
+    private static final long MAX_RELOADABLE_BYTES = 8L << 20;
+
+    /** What a decoded event takes in addition to its encoded size. */
+    private static final int EVENT_BYTES = 300;
+
     private final ResumingWatchStream stream;
     private final WatchCreateRequest request;
     private final Consumer<WatchNotification> listener;
+    private final boolean canReload;
     private final FragmentAssembler assembler = new FragmentAssembler();
 
     /** The first revision that has not been delivered yet; 0 if the watch starts at the current revision. */
@@ -31,7 +38,12 @@ public final class StreamWatch {
 
     private boolean isEnded;
 
-    StreamWatch(ResumingWatchStream stream, WatchCreateRequest request, Consumer<WatchNotification> listener) {
+    StreamWatch(
+            ResumingWatchStream stream,
+            WatchCreateRequest request,
+            Consumer<WatchNotification> listener,
+            boolean canReload) {
+        this.canReload = canReload;
         this.stream = stream;
         this.request = request;
         this.listener = listener;
@@ -103,11 +115,17 @@ public final class StreamWatch {
                     complete.getEvents(complete.getEventsCount() - 1).getKv().getModRevision() + 1;
             deliver(complete);
         }
-        if (assembler.bufferedBytes() > MAX_REVISION_BYTES) {
+        if (isRevisionTooLarge()) {
             cancel();
             String text = "revision " + nextRevision + " is too large for one batch";
             deliver(CallFailedException.of(Status.RESOURCE_EXHAUSTED.withDescription(text), Outcome.NOT_APPLIED));
         }
+    }
+
+    private boolean isRevisionTooLarge() {
+        return canReload
+                ? assembler.bufferedBytes() + (long) EVENT_BYTES * assembler.bufferedEvents() > MAX_RELOADABLE_BYTES
+                : assembler.bufferedBytes() > MAX_REVISION_BYTES;
     }
 
     /**
