@@ -1,6 +1,7 @@
 package dev.pharos.discovery.catalog;
 
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import com.google.common.math.LongMath;
 import dev.pharos.client.internal.program.ProgramMetrics;
@@ -172,7 +173,10 @@ public final class CatalogBudget {
         private final Map<Group, Holding> groups = new HashMap<>();
         private final Set<String> truncated = new HashSet<>();
 
-        /** What the metrics show. Unlike the set above, it is not emptied when a reload begins. */
+        /** Empty unless a load is in progress. */
+        private final Set<String> truncatedBeforeLoad = new HashSet<>();
+
+        /** What the metrics show. */
         private Set<String> reported = Set.of();
 
         private final List<Bytes> evicted = new ArrayList<>();
@@ -270,8 +274,18 @@ public final class CatalogBudget {
                 }
                 groups.clear();
                 evicted.clear();
+                if (truncatedBeforeLoad.isEmpty()) {
+                    truncatedBeforeLoad.addAll(truncated);
+                }
                 truncated.clear();
                 isTruncated = false;
+            }
+        }
+
+        @Override
+        public void onLoaded() {
+            synchronized (CatalogBudget.this) {
+                truncatedBeforeLoad.clear();
             }
         }
 
@@ -282,11 +296,12 @@ public final class CatalogBudget {
             }
         }
 
-        /** Returns the services that lack records, and reports them. Call it only while no load is in progress. */
+        /** Returns the services that lack records, and reports them. */
         Set<String> publishTruncated() {
             synchronized (CatalogBudget.this) {
                 withdrawReport();
-                reported = Set.copyOf(truncated);
+                // During a load, the caller may still be handling changes from before it.
+                reported = Set.copyOf(Sets.union(truncated, truncatedBeforeLoad));
                 truncatedServices.addAll(reported);
                 return reported;
             }

@@ -7,6 +7,7 @@ import dev.pharos.client.Client;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.discovery.DiscoveryClient;
+import dev.pharos.discovery.internal.InstanceCodec;
 import dev.pharos.discovery.registration.RegistrationRequest;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.wire.registry.DiscoveryJsonCodec;
@@ -197,6 +198,19 @@ final class CatalogBudgetTest {
         }
 
         assertThat(preservation.snapshot().size()).isBetween(1, 6);
+    }
+
+    @Test
+    void a_service_stays_reported_until_a_reload_has_ended() {
+        client.kv().put("discovery/evil/instances/0", "x".repeat(200_000));
+        CatalogBudget.Ledger ledger = budget.open(InstanceCodec.of(DiscoveryKeys.defaults()));
+        ledger.add(client.kv().get("discovery/evil/instances/0").orElseThrow());
+
+        ledger.clear();
+        assertThat(ledger.publishTruncated()).containsExactly("evil");
+
+        ledger.onLoaded();
+        assertThat(ledger.publishTruncated()).isEmpty();
     }
 
     @Test

@@ -124,6 +124,9 @@ public final class PrefixCache implements AutoCloseable {
         /** Forgets all keys, because the cache reads them again or is closed. */
         void clear();
 
+        /** The cache has read all keys since the last call of {@link #clear}. */
+        void onLoaded();
+
         /** Counts a pair in place of its key's earlier one, if there is room for it. That may evict other keys. */
         void add(KeyValue pair);
 
@@ -241,6 +244,7 @@ public final class PrefixCache implements AutoCloseable {
                 if (batch.origin() == Origin.SNAPSHOT) {
                     List<KeyValue> pairs = List.copyOf(loading().values());
                     loading = null;
+                    room.onLoaded();
                     publish(CacheUpdate.between(snapshot, PrefixSnapshot.of(batch.revision(), pairs)), true);
                 } else {
                     apply(select(batch));
