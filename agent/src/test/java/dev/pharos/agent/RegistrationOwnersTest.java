@@ -99,6 +99,10 @@ final class RegistrationOwnersTest {
         as("payments").put(REGISTER, "{'Name':'payments','ID':'first','Port':1}");
         as("evil")
                 .put(REGISTER, "{'Name':'evil','ID':'first','Port':1,'Check':{'CheckID':'service:second','TTL':'1h'}}");
+        assertThat(as("payments")
+                        .send("PUT", "agent/check/pass/service:second", "")
+                        .body())
+                .contains("does not have associated TTL");
         as("evil").put(REGISTER, "{'Name':'evil','ID':'second','Port':1}");
         as("payments").put(REGISTER, "{'Name':'payments','ID':'second','Port':1,'Check':{'TTL':'1h'}}");
         as("payments").put("agent/check/pass/service:second", "");
@@ -228,6 +232,10 @@ final class RegistrationOwnersTest {
         as("checked").put(REGISTER, "{'Name':'checked','ID':'curious','Check':{'HTTP':'" + url + "','Interval':'1s'}}");
 
         await(() -> assertThat(as("checked").get("agent/checks").body()).contains("\"Output\":\"answer 404\""));
+        String grpc = cluster.endpoint() + "/no-such-service";
+        as("checked")
+                .put(REGISTER, "{'Name':'checked','ID':'curious','Check':{'GRPC':'" + grpc + "','Interval':'1s'}}");
+        await(() -> assertThat(as("checked").get("agent/checks").body()).contains("\"gRPC status NOT_FOUND\""));
         as("checked").put("agent/service/deregister/curious", "");
     }
 

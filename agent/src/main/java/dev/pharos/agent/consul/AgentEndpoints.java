@@ -155,10 +155,13 @@ final class AgentEndpoints {
         return isEnabled ? local.addCheck(entry, CheckDefinition.fixed(check)) : local.removeCheck(entry, check.id());
     }
 
-    /** Spring registers again when it gets this status and these words. */
+    /** Spring registers again when it gets this status and these words, so the checks of other users count as absent. */
     private CompletableFuture<?> report(ConsulRequest call, Health health, String output) {
         String id = call.argument();
-        Entry entry = choose(call, local.withCheck(id))
+        List<Entry> candidates = local.withCheck(id).stream()
+                .filter(found -> found.service() == null || call.user().rights().mayWrite(local.keysOf(found.key())))
+                .toList();
+        Entry entry = choose(call, candidates)
                 .filter(found ->
                         !Objects.requireNonNull(found.checks().get(id)).ttl().isZero())
                 .orElseThrow(() -> new RefusedException(500, "CheckID \"" + id + "\" does not have associated TTL"));

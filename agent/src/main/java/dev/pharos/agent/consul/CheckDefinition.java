@@ -14,6 +14,7 @@ import dev.pharos.discovery.health.probe.Probe;
 import dev.pharos.discovery.health.probe.ProbeResult;
 import dev.pharos.discovery.health.probe.TcpProbe;
 import dev.pharos.wire.internal.text.GoDuration;
+import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.NetUtil;
@@ -185,8 +186,7 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
                         .withClient(HTTP_CLIENTS.computeIfAbsent(
                                 List.of(isDirect || !policy.followsRedirects(), trustsAll),
                                 choices -> newHttpClient(choices.get(0), choices.get(1))));
-                Probe reported = policy.allows(address) ? probe : () -> withoutContent(probe);
-                return HealthCheck.of("http", reported);
+                return HealthCheck.of("http", policy.allows(address) ? probe : new WithoutContent(probe));
             });
         } catch (IllegalArgumentException invalid) {
             throw new RefusedException(
@@ -195,17 +195,27 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
     }
 
     /** A service can name any address as its own, so it must not learn what that address responds. */
-    private static ProbeResult withoutContent(HttpProbe probe) throws InterruptedException {
-        try {
-            ProbeResult result = probe.check();
-            return new ProbeResult(
-                    result.health(),
-                    result.reason()
-                            .replaceFirst("(?s)^(answer \\d+) .*", "$1")
-                            .replaceFirst("^answer 3\\d\\d$", "$0; redirects are not followed"));
-        } catch (IOException | IllegalArgumentException malformed) {
-            return ProbeResult.failing(
-                    "no valid HTTP response: " + malformed.getClass().getSimpleName());
+    private record WithoutContent(Probe probe) implements Probe {
+        @Override
+        public ProbeResult check() throws Exception {
+            try {
+                ProbeResult result = probe.check();
+                return new ProbeResult(
+                        result.health(),
+                        result.reason()
+                                .replaceFirst("(?s)^(answer \\d+) .*", "$1")
+                                .replaceFirst("^answer 3\\d\\d$", "$0; redirects are not followed"));
+            } catch (IOException | IllegalArgumentException malformed) {
+                return ProbeResult.failing(
+                        "no valid HTTP response: " + malformed.getClass().getSimpleName());
+            } catch (StatusRuntimeException failed) {
+                return ProbeResult.failing("gRPC status " + failed.getStatus().getCode());
+            }
+        }
+
+        @Override
+        public void close() {
+            probe.close();
         }
     }
 
@@ -233,13 +243,16 @@ record CheckDefinition(Check state, String json, Duration ttl, Optional<Target> 
                 "Invalid check: " + type + " must be HOST:PORT");
         String host = target.group(1).isEmpty() ? "localhost" : target.group(1);
         int port = Integer.parseInt(target.group(2));
-        Supplier<Probe> probe = type.equals("TCP")
-                ? () -> new TcpProbe(host, port)
-                : grpc(fields, host, port, Objects.requireNonNullElse(target.group(3), ""));
+        HostAndPort address = HostAndPort.fromParts(host, port);
+        if (type.equals("TCP")) {
+            return new Target(address, true, policy -> HealthCheck.of("tcp", new TcpProbe(host, port)));
+        }
+        Supplier<Probe> probe = grpc(fields, host, port, Objects.requireNonNullElse(target.group(3), ""));
         return new Target(
-                HostAndPort.fromParts(host, port),
+                address,
                 true,
-                policy -> HealthCheck.of(type.toLowerCase(Locale.ROOT), probe.get()));
+                policy ->
+                        HealthCheck.of("grpc", policy.allows(address) ? probe.get() : new WithoutContent(probe.get())));
     }
 
     private static Supplier<Probe> grpc(JsonFields fields, String host, int port, String service) {

@@ -77,6 +77,9 @@ final class PublishedInstances {
         final Runnable close;
         int registrations;
 
+        /** A user closes one registration at a time, because each may block a shared thread for seconds. */
+        CompletableFuture<?> lastClose = UNCHANGED;
+
         Owner(String token) {
             this.token = token;
             if (token.isEmpty()) {
@@ -196,19 +199,20 @@ final class PublishedInstances {
     private void close(ServiceKey key, Published published) {
         draining.remove(key);
         registrations.remove(key);
-
         closeLater(key, published);
     }
 
     private void closeLater(ServiceKey key, Published published) {
-        CompletableFuture.runAsync(
-                        () -> published.registration().close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY), background)
-                .whenCompleteAsync(
-                        (closed, failure) -> {
-                            counts.computeIfPresent(key.name(), (name, count) -> count == 1 ? null : count - 1);
-                            published.owner().release();
-                        },
-                        thread);
+        Owner owner = published.owner();
+        owner.lastClose = owner.lastClose.whenCompleteAsync(
+                (earlier, failure) -> published.registration().close(Registration.DrainMode.KNOWN_CONSUMERS_ONLY),
+                background);
+        owner.lastClose.whenCompleteAsync(
+                (closed, failure) -> {
+                    counts.computeIfPresent(key.name(), (name, count) -> count == 1 ? null : count - 1);
+                    owner.release();
+                },
+                thread);
     }
 
     /** Disconnects a user whose token is no longer valid, so that its registrations stop trying. Their keys expire. */
