@@ -22,6 +22,8 @@ import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.ClaimResponse;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.value.Bytes;
@@ -172,6 +174,21 @@ public final class Client implements AutoCloseable {
                 .setCreateRevision(createRevision)
                 .build();
         return channel.call(RpcRequest.idempotent(TurnsGrpc.getAwaitTurnMethod(), request, RpcRequest.UNLIMITED));
+    }
+
+    /**
+     * Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. The future completes
+     * on the network thread, with whether all keys existed.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<Boolean> release(List<String> keys, long createRevision) {
+        ReleaseRequest.Builder request = ReleaseRequest.newBuilder().setCreateRevision(createRevision);
+        keys.forEach(
+                key -> request.addKeys(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString()));
+        return channel.call(RpcRequest.nonIdempotent(TurnsGrpc.getReleaseMethod(), request.build(), timeout))
+                .thenApply(ReleaseResponse::getDeleted);
     }
 
     /**

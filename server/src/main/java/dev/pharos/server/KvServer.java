@@ -82,6 +82,7 @@ import dev.pharos.server.process.PeerEndpoints;
 import dev.pharos.server.process.PeerMembershipSync;
 import dev.pharos.server.process.ServiceContext;
 import dev.pharos.server.process.SnapshotTransferAdapter;
+import dev.pharos.server.process.WaitingCalls;
 import dev.pharos.server.process.telemetry.ApplyMetricsRecorder;
 import dev.pharos.server.process.telemetry.HealthMetricsRecorder;
 import dev.pharos.server.process.telemetry.MetricsBindings;
@@ -197,7 +198,8 @@ public final class KvServer implements AutoCloseable {
         Bootstrap bootstrap = initial.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
-        this.observers = StoreObservers.of(store, resources.register(startWatchHub()), metrics, options);
+        this.observers = StoreObservers.of(
+                store, new WaitingCalls(resources.register(startWatchHub()), pools.timer()), metrics, options);
         // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
 
@@ -359,6 +361,7 @@ public final class KvServer implements AutoCloseable {
                                 log),
                         componentOptions)
                 .observer(leadership)
+                .onAppend(observers.waiting().turns()::appended)
                 .start());
         raftStorage.transferToNode();
         // The node has installed all snapshots that it had accepted, and peers can't have sent another one yet.

@@ -5,7 +5,6 @@ import dev.pharos.kvstore.apply.ApplyListener;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.ChangeBatchListener;
 import dev.pharos.kvstore.quota.TenantQuotas;
-import dev.pharos.kvstore.watch.WatchHub;
 import dev.pharos.server.api.console.cluster.DeletionLog;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.observation.metrics.ServerMetrics;
@@ -16,10 +15,10 @@ import dev.pharos.server.process.telemetry.RegistryMetricsRecorder;
 record StoreObservers(
         WaitingCalls waiting, TenantQuotas quotas, DeletionLog deletions, RegistryMetricsRecorder registry)
         implements ChangeBatchListener {
-    static StoreObservers of(ActiveStore store, WatchHub hub, ServerMetrics metrics, ServerOptions options) {
+    static StoreObservers of(ActiveStore store, WaitingCalls waiting, ServerMetrics metrics, ServerOptions options) {
         DeletionLog deletions = new DeletionLog();
         return new StoreObservers(
-                new WaitingCalls(hub),
+                waiting,
                 new TenantQuotas(store::replicatedState, System::nanoTime),
                 deletions,
                 new RegistryMetricsRecorder(

@@ -1,6 +1,7 @@
 package dev.pharos.kvstore.failpoint;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -146,6 +147,12 @@ public enum Failpoint {
      */
     public void enable(String term) {
         actions = FailpointActionChain.parse(term);
+    }
+
+    /** Lets a test in this process run its own code at each hit, for example to wait for a signal. */
+    public void enable(Runnable code) {
+        actions = new FailpointActionChain(
+                "run", List.of(new FailpointActionChain.Link(List.of(), new FailpointAction.Run(code))));
     }
 
     public void disable() {

@@ -65,6 +65,15 @@ sealed interface FailpointAction {
         }
     }
 
+    /** Runs code of a test in the same process. */
+    record Run(Runnable code) implements FailpointAction {
+        @Override
+        public Optional<String> execute(Failpoint failpoint) {
+            code.run();
+            return Optional.empty();
+        }
+    }
+
     /** Returns this text to {@link Failpoint#evaluate}. */
     record Return(String text) implements FailpointAction {
         @Override

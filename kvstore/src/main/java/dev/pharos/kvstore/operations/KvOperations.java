@@ -30,6 +30,8 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -198,6 +200,15 @@ public final class KvOperations {
                         principal,
                         InternalRaftRequest.newBuilder().setDeleteRange(request),
                         DeleteRangeResponse.class));
+    }
+
+    /** Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. */
+    public CompletionStage<ReleaseResponse> release(Principal principal, ReleaseRequest request) {
+        return gate.propose(principal, LockReleases.commandOf(request), TxnResponse.class)
+                .thenApply(result -> ReleaseResponse.newBuilder()
+                        .setHeader(result.getHeader())
+                        .setDeleted(result.getSucceeded())
+                        .build());
     }
 
     public CompletionStage<TxnResponse> txn(Principal principal, TxnRequest request) {

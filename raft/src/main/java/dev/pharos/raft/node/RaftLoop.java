@@ -13,6 +13,7 @@ import dev.pharos.raft.error.NotLeaderException;
 import dev.pharos.raft.error.OverloadedException;
 import dev.pharos.raft.error.RaftException;
 import dev.pharos.raft.log.RaftLog;
+import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent;
@@ -29,6 +30,7 @@ import dev.pharos.raft.transport.Transport.SnapshotDelivery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The raft loop: owns the {@link RaftCore}, feeds it the inputs from the mailbox, and carries out its output. */
@@ -45,6 +47,8 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
     private final RaftObserver observer;
+    private final Consumer<List<Entry>> appendListener;
+
     /** Returns the number of ticks since some moment, even if the loop was paused. */
     private final LongSupplier tickClock;
 
@@ -77,6 +81,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         this.electionTicks = setup.raftOptions.timing().electionTicks();
         this.reads = new PendingReads(setup.random.nextLong(), setup.nodeOptions, Math.max(1, electionTicks / 2));
         this.observer = setup.instrumentation.observer();
+        this.appendListener = setup.appendListener;
         this.tickClock = setup.tickClock();
         this.maxUnappliedEntries = setup.nodeOptions.maxUnappliedEntries();
         this.nowTick = tickClock.getAsLong();
@@ -112,6 +117,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private void processReady(Ready ready) {
         ready.sendNow().forEach(this::send);
         ready.write().ifPresent(log::persist);
+        ready.write().map(Ready.Write::entries).ifPresent(appendListener);
         ready.recalls().forEach(reader::read);
         ready.restore().ifPresent(applier::restore);
         if (!ready.committed().isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.pharos.raft.node;
 
+import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.RaftOptions;
 import dev.pharos.raft.statemachine.RaftObserver;
@@ -30,6 +31,7 @@ public final class RaftNodeBuilder<R> {
     /** Not {@code RandomGenerator.getDefault()}, which JDK 17 cannot find from an isolated class loader. */
     RandomGenerator random = new SplittableRandom();
 
+    Consumer<List<Entry>> appendListener = entries -> {};
     Duration tickInterval = Duration.ofMillis(100);
     private LogIdentity identity;
     private List<MembershipChange> founders = List.of();
@@ -61,6 +63,15 @@ public final class RaftNodeBuilder<R> {
     /** Sets the observer of elections, writes and failures. */
     public RaftNodeBuilder<R> observer(RaftObserver observer) {
         this.instrumentation = new Instrumentation(observer, instrumentation.nanoClock());
+        return this;
+    }
+
+    /**
+     * Sets a listener for the entries that enter this member's log. They are not durable yet, and may never be
+     * committed. The raft loop calls the listener, so it must return quickly.
+     */
+    public RaftNodeBuilder<R> onAppend(Consumer<List<Entry>> listener) {
+        this.appendListener = listener;
         return this;
     }
 

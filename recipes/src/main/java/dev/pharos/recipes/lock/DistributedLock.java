@@ -309,15 +309,21 @@ public final class DistributedLock {
         }
 
         private LockHandle newHandle(HeadPosition position, @Nullable List<?> holder) {
-            LockHandle handle = new LockHandle(position, safetyMargin, () -> {
+            LockHandle handle = new LockHandle(position, safetyMargin, mayHandOverEarly -> {
                 if (holder != null) {
                     HeldLocks.remove(holder, position);
                 }
-                return sharedSession == null
-                        ? position.release()
-                                .whenComplete((released, failure) ->
-                                        position.session().close())
+                // Those who wait for permits count the committed keys themselves.
+                CompletableFuture<Void> released = mayHandOverEarly && type != LockType.PERMITS
+                        ? position.releaseEarly()
                         : position.releaseAndWake();
+                return sharedSession == null
+                        ? identity.client()
+                                .dispatcher()
+                                .dispatch(released)
+                                .whenComplete(
+                                        (done, failure) -> position.session().close())
+                        : released;
             });
             newest = handle;
             return handle;

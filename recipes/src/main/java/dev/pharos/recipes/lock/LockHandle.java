@@ -2,10 +2,13 @@ package dev.pharos.recipes.lock;
 
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Compare.Operator;
 import dev.pharos.client.kv.Delete;
+import dev.pharos.client.kv.Kv;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.recipes.internal.contention.HeadPosition;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,15 +36,27 @@ public final class LockHandle implements AutoCloseable {
     private final String key;
 
     private final Duration safetyMargin;
-    private final Supplier<CompletableFuture<Void>> release;
-    private @Nullable CompletableFuture<Void> released;
+    private final Release release;
 
-    LockHandle(HeadPosition position, Duration safetyMargin, Supplier<CompletableFuture<Void>> release) {
+    // Guarded by this.
+    private boolean isClosed;
+    private @Nullable CompletableFuture<Void> released;
+    private long unansweredWrites;
+
+    /** Whether somebody else may have built a write from the guard. */
+    private boolean isGuardShared;
+
+    /** Releases the position. The future may complete on the network thread. */
+    interface Release {
+        /** @param mayHandOverEarly whether no guarded write can be applied any more, although the keys still exist */
+        CompletableFuture<Void> start(boolean mayHandOverEarly);
+    }
+
+    LockHandle(HeadPosition position, Duration safetyMargin, Release release) {
         this(position, position.key(), safetyMargin, release);
     }
 
-    private LockHandle(
-            HeadPosition position, String key, Duration safetyMargin, Supplier<CompletableFuture<Void>> release) {
+    private LockHandle(HeadPosition position, String key, Duration safetyMargin, Release release) {
         this.position = position;
         this.key = key;
         this.safetyMargin = safetyMargin;
@@ -62,11 +77,13 @@ public final class LockHandle implements AutoCloseable {
 
     /** Closes this handle without a release, and returns one for the same position that depends on another key. */
     private synchronized LockHandle convertTo(String otherKey) {
-        if (released != null) {
+        if (isClosed) {
             throw new IllegalStateException("the lock was released");
         }
+        isClosed = true;
         released = CompletableFuture.completedFuture(null);
-        return new LockHandle(position, otherKey, safetyMargin, release);
+        // An early release needs all keys of the position.
+        return new LockHandle(position, otherKey, safetyMargin, mayHandOverEarly -> release.start(false));
     }
 
     HeadPosition position() {
@@ -82,9 +99,13 @@ public final class LockHandle implements AutoCloseable {
         return position.revision();
     }
 
-    /** A condition for transactions that holds as long as the lock is held. */
-    public Compare guard() {
-        return position.guard(key);
+    /**
+     * A condition for transactions that holds as long as the lock is held. Under contention, {@link #commit} is faster:
+     * after a call of this method, the next holder must wait until the release is on disk.
+     */
+    public synchronized Compare guard() {
+        isGuardShared = true;
+        return isClosed ? Compare.createRevision(Bytes.fromUtf8(key), Operator.LESS, 0) : position.guard(key);
     }
 
     /**
@@ -94,19 +115,75 @@ public final class LockHandle implements AutoCloseable {
      * @throws LockLostException if the lock isn't held any more; nothing was written then
      */
     public TxnResult commit(Txn txn) {
-        return unwrap(position.session().client().kv().commit(guarded(txn)));
+        return unwrap(kv().commit(startWrite(txn)));
     }
 
     /** Asynchronous variant of {@link #commit}. */
     public CompletableFuture<TxnResult> commitAsync(Txn txn) {
-        return position.session().client().kv().async().commit(guarded(txn)).thenApply(this::unwrap);
+        return send(() -> startWrite(txn)).thenApply(this::unwrap);
     }
 
-    private Txn guarded(Txn txn) {
-        return Txn.when(guard()).then(txn);
+    /**
+     * Commits a transaction if the lock is still held, and releases the lock in the same write. That saves one of the
+     * three writes of a typical critical section. The handle is closed afterwards, also if this method throws.
+     *
+     * @return the result of the transaction, whichever of its branches was executed
+     * @throws LockLostException if the lock isn't held any more; nothing was written then
+     */
+    public TxnResult commitAndRelease(Txn txn) {
+        try {
+            return unwrapLast(kv().commit(startLastWrite(txn)));
+        } finally {
+            close();
+        }
+    }
+
+    /** Asynchronous variant of {@link #commitAndRelease}. Cancelling the future stops neither the write nor the release. */
+    public CompletableFuture<TxnResult> commitAndReleaseAsync(Txn txn) {
+        CompletableFuture<TxnResult> written = send(() -> startLastWrite(txn)).thenApply(this::unwrapLast);
+        return written.handle((result, failure) -> closeAsync())
+                .thenCompose(closed -> closed.handle((done, failure) -> done))
+                .thenCompose(closed -> written);
+    }
+
+    private Kv kv() {
+        return position.session().client().kv();
+    }
+
+    private CompletableFuture<TxnResult> send(Supplier<Txn> write) {
+        try {
+            return kv().async().commit(write.get());
+        } catch (LockLostException closed) {
+            return CompletableFuture.failedFuture(closed);
+        }
+    }
+
+    /** After an early release, the guard would still hold while the next holder is at work. */
+    private synchronized Txn startWrite(Txn txn) {
+        if (isClosed) {
+            throw new LockLostException("nothing was written, because the lock was released: " + key);
+        }
+        unansweredWrites++;
+        return Txn.when(position.guard(key)).then(txn);
+    }
+
+    private synchronized Txn startLastWrite(Txn txn) {
+        Txn guarded = startWrite(txn);
+        isClosed = true;
+        return guarded.then(position.deletions());
+    }
+
+    private TxnResult unwrapLast(TxnResult result) {
+        if (result.succeeded()) {
+            position.onDeleted();
+        }
+        return unwrap(result);
     }
 
     private TxnResult unwrap(TxnResult result) {
+        synchronized (this) {
+            unansweredWrites--;
+        }
         if (!result.succeeded()) {
             throw new LockLostException("nothing was written, because the lock is lost: " + key);
         }
@@ -129,7 +206,7 @@ public final class LockHandle implements AutoCloseable {
     }
 
     private synchronized boolean isReleased() {
-        return released != null;
+        return isClosed;
     }
 
     /** Completes when the lock is lost, on a callback thread; not after the handle was closed. */
@@ -158,7 +235,7 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /**
-     * Releases the lock and waits until the next contender can acquire it. If the cluster doesn't answer within 5
+     * Releases the lock and waits until the release is committed. If the cluster doesn't answer within 5
      * seconds, the release continues in the background until it is certain or the lease has ended. Idempotent.
      */
     @Override
@@ -175,7 +252,8 @@ public final class LockHandle implements AutoCloseable {
     /** May complete on the network thread. */
     private synchronized CompletableFuture<Void> release() {
         if (released == null) {
-            released = release.get();
+            isClosed = true;
+            released = release.start(unansweredWrites == 0 && !isGuardShared);
         }
         return released.copy();
     }

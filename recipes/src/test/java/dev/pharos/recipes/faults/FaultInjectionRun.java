@@ -2,6 +2,7 @@ package dev.pharos.recipes.faults;
 
 import dev.pharos.client.Client;
 import dev.pharos.client.lease.KeepAliveLease;
+import dev.pharos.kvstore.failpoint.Failpoint;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.server.embedded.LocalServer;
 import dev.pharos.testkit.await.Await;
@@ -41,6 +42,7 @@ final class FaultInjectionRun implements AutoCloseable {
     private final StoreHistory chronicle;
     private final List<TestProgram> programs;
     private final List<Workload> workloads = List.of(
+            new MutexWorkload(),
             new SemaphoreWorkload(),
             new ReadWriteLockWorkload(),
             new DoubleBarrierWorkload(),
@@ -80,6 +82,8 @@ final class FaultInjectionRun implements AutoCloseable {
     }
 
     private void runAll(int times) throws InterruptedException {
+        // Locks are handed over before their release is committed, so a slow disk lets more faults hit in between.
+        Failpoint.WAL_BEFORE_SYNC.enable("sleep(2)");
         workers.forEach(WorkloadThread::start);
         awaitProgress();
         List<Fault> faults = new ArrayList<>();
@@ -153,6 +157,7 @@ final class FaultInjectionRun implements AutoCloseable {
 
     @Override
     public void close() {
+        Failpoint.WAL_BEFORE_SYNC.disable();
         workers.forEach(WorkloadThread::end);
         workers.forEach(WorkloadThread::interrupt);
         programs.forEach(TestProgram::close);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Semaphores, read-write locks, barriers, latches, caches and persistent keys under fault injection. */
+/** Locks, semaphores, barriers, latches, caches and persistent keys under fault injection. */
 @Timeout(300)
 @Tag("long")
 @Tag("campaign")

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.kv.Compare;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
+import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.recipes.PrefixKeys;
 import dev.pharos.recipes.SharedServerTestBase;
@@ -64,6 +66,41 @@ final class DistributedLockTest extends SharedServerTestBase {
         }
         threads.shutdown();
         assertThat(client.kv().get("count").orElseThrow().value().toUtf8()).isEqualTo("500");
+    }
+
+    @Test
+    void a_write_and_the_release_can_be_one_revision() throws InterruptedException {
+        LockHandle handle = lock.acquire(LONG);
+
+        TxnResult result =
+                handle.commitAndRelease(Txn.when(Compare.absent("data")).then(Put.of("data", "1"), Get.key("data")));
+
+        assertThat(result.succeeded()).isTrue();
+        assertThat(result.revision()).isEqualTo(handle.fencingToken() + 1);
+        assertThat(result.get(1).count()).isOne();
+        assertThat(handle.isHeld()).isFalse();
+        assertThat(keys.list()).isEmpty();
+        assertThatThrownBy(() -> handle.commitAndRelease(Txn.of(Put.of("data", "2"))))
+                .isInstanceOf(LockLostException.class);
+
+        Txn otherBranch = Txn.when(Compare.absent("data")).then(Put.of("data", "3"));
+        assertThat(lock.acquire(LONG).commitAndReleaseAsync(otherBranch).join().succeeded())
+                .isFalse();
+        assertThat(keys.list()).isEmpty();
+        assertThat(client.kv().get("data").orElseThrow().value().toUtf8()).isEqualTo("1");
+    }
+
+    @Test
+    void the_lock_is_released_also_if_the_last_write_fails() throws InterruptedException {
+        Txn invalid = Txn.of(Put.of("data", "").withLease(4711));
+        assertThatThrownBy(() -> lock.acquire(LONG).commitAndRelease(invalid)).hasMessageContaining("lease not found");
+        assertThat(keys.list()).isEmpty();
+
+        LockHandle lost = lock.acquire(LONG);
+        client.kv().delete(lost.key());
+        assertThatThrownBy(lost.commitAndReleaseAsync(Txn.of(Put.of("data", "")))::join)
+                .hasCauseInstanceOf(LockLostException.class);
+        assertThat(client.kv().get("data")).isEmpty();
     }
 
     @Test

@@ -65,7 +65,7 @@ final class HandOverTest implements ClientMetrics {
             waiter.join().close();
 
             Await.until("the release is counted", () -> calls.size() >= 3);
-            assertThat(calls).containsExactlyInAnyOrder("KV/Txn", "Turns/AwaitTurn", "KV/DeleteRange");
+            assertThat(calls).containsExactlyInAnyOrder("KV/Txn", "Turns/AwaitTurn", "Turns/Release");
         }
     }
 }

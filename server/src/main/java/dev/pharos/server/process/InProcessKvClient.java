@@ -34,6 +34,8 @@ import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import dev.pharos.wire.value.KeyRange;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -129,11 +131,16 @@ final class InProcessKvClient implements LocalKvClient {
     public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
         CompletableFuture<Long> turn = turns.await(kv, contender, freshness, worker);
         CompletableFuture<ResponseHeader> authorized = turn.thenApply(revision -> {
-            authorizer().require(Access.READ, contender.queue());
+            authorizer().require(Access.READ, contender.range());
             return kv.member().header(revision);
         });
         CompletableFuture<?> unused = authorized.whenComplete((header, failure) -> turn.cancel(false));
         return authorized;
+    }
+
+    @Override
+    public CompletionStage<ReleaseResponse> release(ReleaseRequest request) {
+        return runAsync(() -> kv.release(principal, request));
     }
 
     @Override

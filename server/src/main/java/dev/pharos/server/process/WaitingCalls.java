@@ -5,11 +5,12 @@ import dev.pharos.kvstore.model.ChangeBatchListener;
 import dev.pharos.kvstore.operations.QueueClaims;
 import dev.pharos.kvstore.operations.TurnWaits;
 import dev.pharos.kvstore.watch.WatchHub;
+import java.util.concurrent.Executor;
 
 /** The calls that wait for a change of the store: watches, contenders for locks, and consumers of queues. */
 public record WaitingCalls(WatchHub hub, TurnWaits turns, QueueClaims claims) implements ChangeBatchListener {
-    public WaitingCalls(WatchHub hub) {
-        this(hub, new TurnWaits(), new QueueClaims());
+    public WaitingCalls(WatchHub hub, Executor background) {
+        this(hub, new TurnWaits(background), new QueueClaims());
     }
 
     @Override

@@ -80,6 +80,8 @@ class PermissionMatrixTest {
             Observe              | p        | name: 'app'
             AwaitTurn            | p        | name: 'app' key: 'app/k' create_revision: 2
             AwaitTurn            |          | name: 'app' key: 'secret' create_revision: 2
+            Release              | p        | keys: 'app/k' create_revision: 1000000
+            Release              |          | keys: 'app/k' keys: 'secret' create_revision: 2
             Claim                | p        | name: 'app' lease: 3 count: 1
             Claim                |          | name: 'app' lease: 2 count: 1
             Follow               | n r w p  |

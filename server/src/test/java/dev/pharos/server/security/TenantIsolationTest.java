@@ -171,6 +171,7 @@ class TenantIsolationTest {
         String turn = "name: 'app/lock' key: 'app/waiter' create_revision: " + waiterRevision;
         return switch (method) {
             case "AwaitTurn" -> turn;
+            case "Release" -> "keys: 'app/none' create_revision: 2";
             case "Claim" -> "name: 'app/queue' lease: 2 count: 32 wait_millis: 100";
             case "Follow" -> "lease: 2 positions {prefix: 'app/followers/'}";
             case "IsWatched" -> "key: 'app/k'";

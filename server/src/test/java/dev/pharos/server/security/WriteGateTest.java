@@ -64,6 +64,7 @@ final class WriteGateTest {
             entry(Rpc.CAMPAIGN, "name: 'P/vote' lease: 1"),
             entry(Rpc.PROCLAIM, "leader {name: 'P' key: 'P/k' rev: REV} value: 'forged'"),
             entry(Rpc.RESIGN, "leader {name: 'P' key: 'P/k' rev: REV}"),
+            entry(Rpc.RELEASE, "keys: 'P/k' create_revision: REV"),
             entry(Rpc.CLAIM, "name: 'P/q' lease: 1 count: 1"),
             entry(Rpc.FOLLOW, "lease: 1 positions {prefix: 'P/followers/' revision: 1}"));
 

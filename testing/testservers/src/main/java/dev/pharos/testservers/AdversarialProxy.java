@@ -55,7 +55,11 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class AdversarialProxy implements AutoCloseable {
     private static final Set<String> WRITES = Set.of(
-            "etcdserverpb.KV/Txn", "etcdserverpb.KV/Put", "etcdserverpb.KV/DeleteRange", "pharospb.Queues/Claim");
+            "etcdserverpb.KV/Txn",
+            "etcdserverpb.KV/Put",
+            "etcdserverpb.KV/DeleteRange",
+            "pharospb.Turns/Release",
+            "pharospb.Queues/Claim");
     private static final Set<String> OTHER_TARGETS = Set.of(
             "etcdserverpb.KV/Range",
             "etcdserverpb.Lease/LeaseGrant",

@@ -35,6 +35,7 @@ import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.FollowRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
 import dev.pharos.wire.proto.pharospb.Position;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.v3electionpb.CampaignRequest;
 import dev.pharos.wire.proto.v3electionpb.LeaderRequest;
@@ -118,6 +119,7 @@ public enum Rpc {
 
     MULTIPLEX("pharospb.Calls/Multiplex", UNLOGGED, FOOTPRINT, ON_LEARNER),
     AWAIT_TURN("pharospb.Turns/AwaitTurn", READ, FOOTPRINT, WAITS, MULTIPLEXED),
+    RELEASE("pharospb.Turns/Release", WRITE, FOOTPRINT, MULTIPLEXED),
     CLAIM("pharospb.Queues/Claim", WRITE, FOOTPRINT, WAITS, MULTIPLEXED),
     FOLLOW("pharospb.Followers/Follow", WRITE, USER),
     IS_WATCHED("pharospb.Followers/IsWatched", READ, FOOTPRINT),
@@ -326,6 +328,12 @@ public enum Rpc {
             case AWAIT_TURN -> {
                 footprint.readKeys(queueOf(((TurnRequest) request).getName()));
                 footprint.readKeys(single(((TurnRequest) request).getKey()));
+            }
+            case RELEASE -> {
+                for (ByteString key : ((ReleaseRequest) request).getKeysList()) {
+                    footprint.readKeys(single(key));
+                    footprint.writeKeys(single(key));
+                }
             }
             case CLAIM -> {
                 visitContender(((ClaimRequest) request).getName(), footprint);

@@ -12,6 +12,7 @@ import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseLossReason;
 import dev.pharos.client.lease.LeaseState;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.Subscription;
 import dev.pharos.recipes.internal.retry.RetryingCall;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
@@ -19,6 +20,7 @@ import dev.pharos.recipes.internal.retry.WriteFence;
 import dev.pharos.recipes.session.Session;
 import dev.pharos.recipes.session.SessionListener;
 import dev.pharos.recipes.session.SessionLostException;
+import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -116,6 +118,10 @@ final class ContenderKeys implements SessionListener {
         return puts;
     }
 
+    Operation[] deletions() {
+        return keys.stream().map(Delete::key).toArray(Operation[]::new);
+    }
+
     /** How long the lease certainly lives; zero also after the session was closed. */
     Duration remaining() {
         return session.state() == LeaseState.LOST ? Duration.ZERO : lease.remaining();
@@ -168,11 +174,27 @@ final class ContenderKeys implements SessionListener {
      * Deletes the keys, and retries until they are certainly deleted or their lease has ended. Must not be called while
      * a write of the keys is in flight. The future fails if the servers refuse, and completes on the network thread.
      */
-    synchronized CompletableFuture<Void> release() {
+    CompletableFuture<Void> release() {
+        return release(this::delete);
+    }
+
+    /** Like {@link #release()}, but a member of Pharos lets the next contender begin before the deletion is committed. */
+    CompletableFuture<Void> releaseEarly(long createRevision) {
+        return release(() -> client().hasOwnCalls() ? announceAndDelete(createRevision) : delete());
+    }
+
+    /** Takes note that a transaction has deleted the keys, so that a release needs no request. */
+    synchronized void onDeleted() {
+        releasing = true;
+        subscription.close();
+        released.complete(null);
+    }
+
+    private synchronized CompletableFuture<Void> release(Supplier<CompletableFuture<Boolean>> deletion) {
         if (!releasing) {
             releasing = true;
             subscription.close();
-            RetryingCall.start(client(), () -> true, () -> explainFailure(delete()))
+            RetryingCall.start(client(), () -> true, () -> explainFailure(deletion.get()))
                     .whenComplete((result, failure) -> {
                         if (failure == null) {
                             wasMissing = !result.value() && !result.ambiguous();
@@ -201,8 +223,18 @@ final class ContenderKeys implements SessionListener {
         return fence.settle()
                 .thenCompose(settled -> keys.size() == 1
                         ? kv.send(Delete.key(key())).thenApply(ContenderKeys::hasDeleted)
-                        : kv.send(Txn.of(keys.stream().map(Delete::key).toArray(Operation[]::new)))
+                        : kv.send(Txn.of(deletions()))
                                 .thenApply(all -> all.results().stream().anyMatch(ContenderKeys::hasDeleted)));
+    }
+
+    /** An older member does not know the call, and none deletes only some of the keys. The ordinary deletion then follows. */
+    private CompletableFuture<Boolean> announceAndDelete(long createRevision) {
+        return client().release(keys, createRevision)
+                .exceptionallyCompose(
+                        failure -> CompletionCause.of(failure) instanceof CallFailedException call && call.isRefusal()
+                                ? CompletableFuture.completedFuture(false)
+                                : CompletableFuture.failedFuture(failure))
+                .thenCompose(isDeleted -> isDeleted ? CompletableFuture.completedFuture(true) : delete());
     }
 
     private static boolean hasDeleted(OperationResult deletion) {

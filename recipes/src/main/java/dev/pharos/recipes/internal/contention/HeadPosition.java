@@ -2,6 +2,7 @@ package dev.pharos.recipes.internal.contention;
 
 import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.Compare.Operator;
+import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.lease.KeepAliveLease;
@@ -119,5 +120,23 @@ public final class HeadPosition {
     /** Like {@link #release}, but completes on the network thread, where nothing may block. */
     public CompletableFuture<Void> releaseAndWake() {
         return keys.release();
+    }
+
+    /**
+     * Like {@link #releaseAndWake}, but the next contender may be first before the deletion is committed. No write with
+     * the {@link #guard} may be unanswered or be sent afterwards, because the guard holds until the commit.
+     */
+    public CompletableFuture<Void> releaseEarly() {
+        return keys.releaseEarly(revision);
+    }
+
+    /** Returns the operations that delete the keys. Call {@link #onDeleted} when they are committed. */
+    public Operation[] deletions() {
+        return keys.deletions();
+    }
+
+    /** Takes note that the {@link #deletions} were committed. */
+    public void onDeleted() {
+        keys.onDeleted();
     }
 }

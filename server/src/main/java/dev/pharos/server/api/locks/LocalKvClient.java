@@ -11,6 +11,8 @@ import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import dev.pharos.wire.value.KeyRange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,9 @@ public interface LocalKvClient {
      * @return the header of the read that showed the key as the oldest
      */
     CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness);
+
+    /** Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. */
+    CompletionStage<ReleaseResponse> release(ReleaseRequest request);
 
     /** Watches a range from a revision on. The watcher may be called before this returns. */
     OpenWatch watch(KeyRange range, long startRevision, Watcher watcher);

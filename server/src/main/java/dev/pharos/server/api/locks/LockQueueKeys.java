@@ -2,6 +2,7 @@ package dev.pharos.server.api.locks;
 
 import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.operations.TurnWaits;
+import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.PutRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
@@ -10,6 +11,7 @@ import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
+import java.util.List;
 
 /**
  * The queue of a lock or an election: the keys with the prefix {@code name/}. The oldest key by create revision holds
@@ -60,7 +62,10 @@ record LockQueueKeys(ByteString name) {
     }
 
     TurnWaits.Contender contender(QueuedKey key) {
-        return new TurnWaits.Contender(range(), any -> true, Bytes.fromByteString(key.key()), key.createRevision());
+        return new TurnWaits.Contender(
+                new QueueMembership(Bytes.fromByteString(name), List.of()),
+                Bytes.fromByteString(key.key()),
+                key.createRevision());
     }
 
     /**

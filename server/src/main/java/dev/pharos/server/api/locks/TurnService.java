@@ -1,24 +1,30 @@
 package dev.pharos.server.api.locks;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.kvstore.operations.KvOperations.Freshness;
 import dev.pharos.kvstore.operations.TurnWaits.Contender;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import dev.pharos.wire.proto.pharospb.TurnRequest;
 import dev.pharos.wire.proto.pharospb.TurnResponse;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
 import dev.pharos.wire.value.Bytes;
-import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The service {@code pharospb.Turns}. It spares the next holder of a lock a watch and a read of its own. */
+/** The service {@code pharospb.Turns}. It spares the next holder of a lock a watch, a read and the wait for a sync. */
 public final class TurnService extends TurnsGrpc.TurnsImplBase {
     private static final int MAX_PARTS = 3;
+    private static final int MAX_KEYS = 2;
+
+    /** The first key of a store has this revision. */
+    private static final long FIRST_REVISION = 2;
 
     private final Supplier<LocalKvClient> clientFactory;
 
@@ -29,8 +35,7 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
 
     @Override
     public void awaitTurn(TurnRequest request, StreamObserver<TurnResponse> call) {
-        // The first key of a store has revision 2.
-        if (request.getCreateRevision() < 2) {
+        if (request.getCreateRevision() < FIRST_REVISION) {
             call.onError(Status.INVALID_ARGUMENT
                     .withDescription("no key has the create revision " + request.getCreateRevision())
                     .asRuntimeException());
@@ -45,11 +50,7 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
         QueueMembership queue = new QueueMembership(
                 Bytes.fromByteString(request.getName()),
                 request.getPartsList().stream().map(Bytes::fromByteString).toList());
-        Contender own = new Contender(
-                KeyRange.prefix(queue.prefix()),
-                key -> queue.parts().isEmpty() || queue.contains(key),
-                Bytes.fromByteString(request.getKey()),
-                request.getCreateRevision());
+        Contender own = new Contender(queue, Bytes.fromByteString(request.getKey()), request.getCreateRevision());
         CompletableFuture<ResponseHeader> turn = clientFactory.get().awaitTurn(own, Freshness.SERIALIZABLE);
         Runnable cancel = () -> turn.completeExceptionally(EtcdError.CONTEXT_CANCELED.toException());
         StageResponder.respondCancellable(
@@ -58,6 +59,21 @@ public final class TurnService extends TurnsGrpc.TurnsImplBase {
                                 TurnResponse.newBuilder().setHeader(header).build()),
                 call,
                 TurnService::toStatus);
+    }
+
+    @Override
+    public void release(ReleaseRequest request, StreamObserver<ReleaseResponse> call) {
+        if (request.getCreateRevision() < FIRST_REVISION
+                || request.getKeysCount() == 0
+                || request.getKeysCount() > MAX_KEYS
+                || request.getKeysList().contains(ByteString.EMPTY)) {
+            call.onError(Status.INVALID_ARGUMENT
+                    .withDescription("a release needs one or two keys, and their create revision")
+                    .asRuntimeException());
+            return;
+        }
+        StageResponder.respondCancellable(
+                new CancellableResult<>(clientFactory.get().release(request), () -> {}), call, TurnService::toStatus);
     }
 
     /** etcd's lock service reports most errors as {@code UNKNOWN}, which clients take for a member in trouble. */

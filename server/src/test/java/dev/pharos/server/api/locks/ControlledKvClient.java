@@ -15,6 +15,8 @@ import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
 import dev.pharos.wire.proto.mvccpb.KeyValue;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import dev.pharos.wire.value.KeyRange;
 import io.grpc.Status;
 import java.util.ArrayList;
@@ -146,6 +148,11 @@ final class ControlledKvClient implements LocalKvClient {
     }
 
     @Override
+    public CompletionStage<ReleaseResponse> release(ReleaseRequest request) {
+        throw new AssertionError("etcd's lock service must not release early");
+    }
+
+    @Override
     public OpenWatch watch(KeyRange range, long startRevision, Watcher watcher) {
         ControlledWatch watch = new ControlledWatch(range, startRevision, watcher);
         watches.add(watch);
@@ -200,7 +207,7 @@ final class ControlledKvClient implements LocalKvClient {
     public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
         CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
         Runnable check = () -> check(contender, turn);
-        OpenWatch watch = watch(contender.queue(), pairs.revision() + 1, new Watcher() {
+        OpenWatch watch = watch(contender.range(), pairs.revision() + 1, new Watcher() {
             @Override
             public void onEvents(List<Event> events) {
                 check.run();
@@ -219,8 +226,8 @@ final class ControlledKvClient implements LocalKvClient {
 
     private void check(TurnWaits.Contender contender, CompletableFuture<ResponseHeader> turn) {
         RangeRequest queue = RangeRequest.newBuilder()
-                .setKey(contender.queue().key().toByteString())
-                .setRangeEnd(contender.queue().rangeEnd().toByteString())
+                .setKey(contender.range().key().toByteString())
+                .setRangeEnd(contender.range().rangeEnd().toByteString())
                 .build();
         range(queue).whenComplete((response, failure) -> {
             if (failure != null) {

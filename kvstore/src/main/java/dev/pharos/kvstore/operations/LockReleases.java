@@ -1,0 +1,94 @@
+package dev.pharos.kvstore.operations;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.wire.proto.etcdserverpb.Compare;
+import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
+import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.value.Bytes;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * The releases of locks that this member has recently seen in its log, committed or not (ADR 43). Thread-safe.
+ *
+ * <p>A release is an ordinary transaction that deletes the holder's keys, with a mark that etcd ignores. It proves that
+ * the holder has left its critical section for good. That stays true if the entry is never committed, and it cannot
+ * apply to a later contender, because it names the create revision. Forgetting a release is safe, too: the next holder
+ * then waits for the commit.
+ */
+final class LockReleases {
+    /** A release only matters until it is applied, so this is enough for 50,000 a second on a slow disk. */
+    private static final int MAX_RELEASES = 512;
+
+    /** Bounds the memory. A lock with a longer name is handed over after the commit. */
+    private static final int MAX_ENTRY_BYTES = 1024;
+
+    /** The keys by their create revision, the oldest release first. Guarded by {@code this}. */
+    private final Map<Long, List<Bytes>> keysByRevision = new LinkedHashMap<>();
+
+    /** Returns the command that deletes the keys if all of them have the create revision. */
+    static InternalRaftRequest.Builder commandOf(ReleaseRequest release) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (ByteString key : release.getKeysList()) {
+            txn.addCompareBuilder()
+                    .setKey(key)
+                    .setTarget(Compare.CompareTarget.CREATE)
+                    .setCreateRevision(release.getCreateRevision());
+            txn.addSuccessBuilder().getRequestDeleteRangeBuilder().setKey(key);
+        }
+        return InternalRaftRequest.newBuilder().setTxn(txn.build()).setIsLockRelease(true);
+    }
+
+    /** Remembers the entry if it is a release, and then returns the create revision of its keys. */
+    OptionalLong add(Entry entry) {
+        List<Compare> keys = releasedKeys(entry);
+        if (keys.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long revision = keys.get(0).getCreateRevision();
+        remember(
+                revision,
+                keys.stream().map(key -> Bytes.fromByteString(key.getKey())).toList());
+        return OptionalLong.of(revision);
+    }
+
+    private synchronized void remember(long createRevision, List<Bytes> keys) {
+        keysByRevision.put(createRevision, keys);
+        if (keysByRevision.size() > MAX_RELEASES) {
+            keysByRevision.remove(keysByRevision.keySet().iterator().next());
+        }
+    }
+
+    synchronized boolean contains(Bytes key, long createRevision) {
+        return keysByRevision.getOrDefault(createRevision, List.of()).contains(key);
+    }
+
+    /** Only members write the outermost fields of an entry, so no request of a client can forge the mark. */
+    private static List<Compare> releasedKeys(Entry entry) {
+        if (entry.changesMembership() || entry.data().size() > MAX_ENTRY_BYTES) {
+            return List.of();
+        }
+        try {
+            CodedInputStream fields = CodedInputStream.newInstance(entry.data().array());
+            for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == InternalRaftRequest.IS_LOCK_RELEASE_FIELD_NUMBER) {
+                    return InternalRaftRequest.parseFrom(entry.data().array())
+                            .getTxn()
+                            .getCompareList();
+                }
+                fields.skipField(tag);
+            }
+            return List.of();
+        } catch (IOException malformed) {
+            // The state machine reports such an entry if it is ever committed.
+            return List.of();
+        }
+    }
+}
