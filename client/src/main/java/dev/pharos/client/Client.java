@@ -1,5 +1,6 @@
 package dev.pharos.client;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.client.internal.CallbackDispatcher;
 import dev.pharos.client.internal.Futures;
 import dev.pharos.client.internal.Namespace;
@@ -19,8 +20,11 @@ import dev.pharos.client.watch.WatchStartPolicy;
 import dev.pharos.client.watch.Watcher;
 import dev.pharos.wire.Internal;
 import dev.pharos.wire.internal.QueueMembership;
+import dev.pharos.wire.proto.pharospb.AddRequest;
+import dev.pharos.wire.proto.pharospb.AddResponse;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.ClaimResponse;
+import dev.pharos.wire.proto.pharospb.CountersGrpc;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.ReleaseRequest;
 import dev.pharos.wire.proto.pharospb.ReleaseResponse;
@@ -32,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * The entry point of the Java client for an etcd or Pharos cluster. Thread-safe; create one per application and close
@@ -189,6 +194,24 @@ public final class Client implements AutoCloseable {
                 key -> request.addKeys(namespace.addPrefix(Bytes.fromUtf8(key)).toByteString()));
         return channel.call(RpcRequest.nonIdempotent(TurnsGrpc.getReleaseMethod(), request.build(), timeout))
                 .thenApply(ReleaseResponse::getDeleted);
+    }
+
+    /**
+     * Lets the server add a number to a counter. The future completes on the network thread.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<AddResponse> add(AddRequest request) {
+        UnaryOperator<ByteString> prefixed =
+                key -> namespace.addPrefix(Bytes.fromByteString(key)).toByteString();
+        AddRequest inNamespace = request.toBuilder()
+                .setKey(prefixed.apply(request.getKey()))
+                .setReceiptKey(prefixed.apply(request.getReceiptKey()))
+                .setFenceKey(prefixed.apply(request.getFenceKey()))
+                .setTurnPrefix(prefixed.apply(request.getTurnPrefix()))
+                .build();
+        return channel.call(RpcRequest.nonIdempotent(CountersGrpc.getAddMethod(), inNamespace, timeout));
     }
 
     /**

@@ -361,7 +361,7 @@ public final class KvServer implements AutoCloseable {
                                 log),
                         componentOptions)
                 .observer(leadership)
-                .onAppend(observers.waiting().turns()::appended)
+                .appendListener(observers)
                 .start());
         raftStorage.transferToNode();
         // The node has installed all snapshots that it had accepted, and peers can't have sent another one yet.

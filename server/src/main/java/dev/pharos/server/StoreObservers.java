@@ -4,17 +4,26 @@ import dev.pharos.kvstore.activestore.ActiveStore;
 import dev.pharos.kvstore.apply.ApplyListener;
 import dev.pharos.kvstore.model.ChangeBatch;
 import dev.pharos.kvstore.model.ChangeBatchListener;
+import dev.pharos.kvstore.operations.CounterSequencer;
 import dev.pharos.kvstore.quota.TenantQuotas;
+import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.Payload;
+import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.server.api.console.cluster.DeletionLog;
 import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.observation.metrics.ServerMetrics;
 import dev.pharos.server.process.WaitingCalls;
 import dev.pharos.server.process.telemetry.RegistryMetricsRecorder;
+import java.util.List;
 
-/** What follows the changes of the store. It must exist before the first entry is applied. */
+/** What follows the changes of the log and of the store. It must exist before the first entry is applied. */
 record StoreObservers(
-        WaitingCalls waiting, TenantQuotas quotas, DeletionLog deletions, RegistryMetricsRecorder registry)
-        implements ChangeBatchListener {
+        WaitingCalls waiting,
+        TenantQuotas quotas,
+        DeletionLog deletions,
+        RegistryMetricsRecorder registry,
+        CounterSequencer counters)
+        implements ChangeBatchListener, AppendListener {
     static StoreObservers of(ActiveStore store, WaitingCalls waiting, ServerMetrics metrics, ServerOptions options) {
         DeletionLog deletions = new DeletionLog();
         return new StoreObservers(
@@ -22,12 +31,24 @@ record StoreObservers(
                 new TenantQuotas(store::replicatedState, System::nanoTime),
                 deletions,
                 new RegistryMetricsRecorder(
-                        metrics, deletions, options.service().http().registries()));
+                        metrics, deletions, options.service().http().registries()),
+                new CounterSequencer(() -> store.store().view()));
     }
 
     /** Returns a listener that also tells these observers of each command. */
     ApplyListener after(ApplyListener first, long startRevision) {
         return first.andThen(deletions.observer(startRevision)).andThen(quotas::onApplied);
+    }
+
+    @Override
+    public Payload beforeAppend(Payload command) {
+        return counters.beforeAppend(command);
+    }
+
+    @Override
+    public void afterAppend(List<Entry> entries, long appliedIndex) {
+        waiting.turns().appended(entries);
+        counters.afterAppend(entries, appliedIndex);
     }
 
     @Override

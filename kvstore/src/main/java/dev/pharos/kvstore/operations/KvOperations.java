@@ -30,6 +30,8 @@ import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
+import dev.pharos.wire.proto.pharospb.AddRequest;
+import dev.pharos.wire.proto.pharospb.AddResponse;
 import dev.pharos.wire.proto.pharospb.ReleaseRequest;
 import dev.pharos.wire.proto.pharospb.ReleaseResponse;
 import java.util.Optional;
@@ -209,6 +211,13 @@ public final class KvOperations {
                         .setHeader(result.getHeader())
                         .setDeleted(result.getSucceeded())
                         .build());
+    }
+
+    /** Adds a number to a counter; see {@link CounterSequencer}. */
+    public CompletionStage<AddResponse> add(Principal principal, AddRequest request) {
+        InternalRaftRequest.Builder command = CounterSequencer.commandOf(request);
+        TxnValidator.validateKeys(command.getTxn());
+        return gate.propose(principal, command, TxnResponse.class).thenApply(CounterSequencer::responseOf);
     }
 
     public CompletionStage<TxnResponse> txn(Principal principal, TxnRequest request) {

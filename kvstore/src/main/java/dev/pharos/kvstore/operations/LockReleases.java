@@ -1,15 +1,12 @@
 package dev.pharos.kvstore.operations;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.ReleaseRequest;
 import dev.pharos.wire.value.Bytes;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +23,6 @@ import java.util.OptionalLong;
 final class LockReleases {
     /** A release only matters until it is applied, so this is enough for 50,000 a second on a slow disk. */
     private static final int MAX_RELEASES = 512;
-
-    /** Bounds the memory. A lock with a longer name is handed over after the commit. */
-    private static final int MAX_ENTRY_BYTES = 1024;
 
     /** The keys by their create revision, the oldest release first. Guarded by {@code this}. */
     private final Map<Long, List<Bytes>> keysByRevision = new LinkedHashMap<>();
@@ -70,25 +64,12 @@ final class LockReleases {
         return keysByRevision.getOrDefault(createRevision, List.of()).contains(key);
     }
 
-    /** Only members write the outermost fields of an entry, so no request of a client can forge the mark. */
+    /** A lock with a very long name is handed over after the commit. */
     private static List<Compare> releasedKeys(Entry entry) {
-        if (entry.changesMembership() || entry.data().size() > MAX_ENTRY_BYTES) {
-            return List.of();
-        }
-        try {
-            CodedInputStream fields = CodedInputStream.newInstance(entry.data().array());
-            for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
-                if (WireFormat.getTagFieldNumber(tag) == InternalRaftRequest.IS_LOCK_RELEASE_FIELD_NUMBER) {
-                    return InternalRaftRequest.parseFrom(entry.data().array())
-                            .getTxn()
-                            .getCompareList();
-                }
-                fields.skipField(tag);
-            }
-            return List.of();
-        } catch (IOException malformed) {
-            // The state machine reports such an entry if it is ever committed.
-            return List.of();
-        }
+        return entry.changesMembership()
+                ? List.of()
+                : MarkedCommands.parse(entry.data(), InternalRaftRequest.IS_LOCK_RELEASE_FIELD_NUMBER)
+                        .map(release -> release.getTxn().getCompareList())
+                        .orElse(List.of());
     }
 }

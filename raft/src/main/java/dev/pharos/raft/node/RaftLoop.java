@@ -13,7 +13,7 @@ import dev.pharos.raft.error.NotLeaderException;
 import dev.pharos.raft.error.OverloadedException;
 import dev.pharos.raft.error.RaftException;
 import dev.pharos.raft.log.RaftLog;
-import dev.pharos.raft.model.Entry;
+import dev.pharos.raft.model.EntryType;
 import dev.pharos.raft.model.Membership;
 import dev.pharos.raft.model.Proposal;
 import dev.pharos.raft.model.RaftEvent;
@@ -24,13 +24,13 @@ import dev.pharos.raft.model.RaftMessage.Forward;
 import dev.pharos.raft.model.RaftMessage.InstallSnapshot;
 import dev.pharos.raft.model.RoleName;
 import dev.pharos.raft.model.Snapshot;
+import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.raft.statemachine.RaftObserver;
 import dev.pharos.raft.transport.Transport;
 import dev.pharos.raft.transport.Transport.SnapshotDelivery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The raft loop: owns the {@link RaftCore}, feeds it the inputs from the mailbox, and carries out its output. */
@@ -47,7 +47,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
     private final RaftObserver observer;
-    private final Consumer<List<Entry>> appendListener;
+    private final AppendListener appendListener;
 
     /** Returns the number of ticks since some moment, even if the loop was paused. */
     private final LongSupplier tickClock;
@@ -117,7 +117,9 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private void processReady(Ready ready) {
         ready.sendNow().forEach(this::send);
         ready.write().ifPresent(log::persist);
-        ready.write().map(Ready.Write::entries).ifPresent(appendListener);
+        appendListener.afterAppend(
+                ready.write().map(Ready.Write::entries).orElse(List.of()),
+                core.log().applied());
         ready.recalls().forEach(reader::read);
         ready.restore().ifPresent(applier::restore);
         if (!ready.committed().isEmpty()) {
@@ -179,11 +181,21 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
      * proposer finds out when they time out.
      */
     void step(RaftMessage message) {
-        if (message instanceof Forward && isApplyingTooFarBehind()) {
+        if (!(message instanceof Forward forward)) {
+            core.step(message);
+        } else if (isApplyingTooFarBehind()) {
             observer.onDropped();
         } else {
-            core.step(message);
+            core.step(new Forward(
+                    forward.envelope(),
+                    forward.proposals().stream().map(this::prepare).toList()));
         }
+    }
+
+    private Proposal prepare(Proposal proposal) {
+        return proposal.type() == EntryType.NORMAL
+                ? Proposal.command(appendListener.beforeAppend(proposal.data()))
+                : proposal;
     }
 
     private boolean isApplyingTooFarBehind() {
@@ -196,7 +208,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
             proposals.fail(requestId, new OverloadedException("the state machine lags behind"));
             return;
         }
-        ProposalOutcome outcome = core.propose(proposal);
+        ProposalOutcome outcome = core.propose(prepare(proposal));
         if (outcome instanceof Refused refused) {
             proposals.fail(requestId, explain(refused.reason()));
             return;

@@ -1,8 +1,8 @@
 package dev.pharos.raft.node;
 
-import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.MembershipChange;
 import dev.pharos.raft.model.RaftOptions;
+import dev.pharos.raft.statemachine.AppendListener;
 import dev.pharos.raft.statemachine.RaftObserver;
 import dev.pharos.raft.statemachine.StateMachine;
 import dev.pharos.raft.storage.MemberStorage;
@@ -31,7 +31,7 @@ public final class RaftNodeBuilder<R> {
     /** Not {@code RandomGenerator.getDefault()}, which JDK 17 cannot find from an isolated class loader. */
     RandomGenerator random = new SplittableRandom();
 
-    Consumer<List<Entry>> appendListener = entries -> {};
+    AppendListener appendListener = AppendListener.NONE;
     Duration tickInterval = Duration.ofMillis(100);
     private LogIdentity identity;
     private List<MembershipChange> founders = List.of();
@@ -66,11 +66,8 @@ public final class RaftNodeBuilder<R> {
         return this;
     }
 
-    /**
-     * Sets a listener for the entries that enter this member's log. They are not durable yet, and may never be
-     * committed. The raft loop calls the listener, so it must return quickly.
-     */
-    public RaftNodeBuilder<R> onAppend(Consumer<List<Entry>> listener) {
+    /** Sets the listener for commands that enter this member's log. */
+    public RaftNodeBuilder<R> appendListener(AppendListener listener) {
         this.appendListener = listener;
         return this;
     }

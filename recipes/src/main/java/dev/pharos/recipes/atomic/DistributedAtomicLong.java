@@ -18,8 +18,9 @@ import java.util.function.LongConsumer;
  * <p><b>Guarantee.</b> Each change is applied exactly once, even if servers fail or a response is lost, and no two
  * calls of {@link #increment} return the same number.
  *
- * <p><b>Limits.</b> As for {@link DistributedAtomicValue}. All writes go to one key, so hundreds of programs that count
- * all the time slow each other down. Threads that share one object don't; their changes are combined into one write.
+ * <p><b>Limits.</b> As for {@link DistributedAtomicValue}. With members of Pharos, the additions of all programs share the
+ * syncs of the disk. With etcd, programs that count all the time take turns. Threads that share one object combine
+ * their changes into one write in either case.
  *
  * <p>The key holds the number in decimal digits. Thread-safe.
  */
@@ -29,8 +30,7 @@ public final class DistributedAtomicLong {
 
     private DistributedAtomicLong(Client client, String key) {
         this.key = key;
-        this.value =
-                new DistributedAtomicValue<>(client, key, number -> Bytes.fromUtf8(Long.toString(number)), this::read);
+        this.value = new DistributedAtomicValue<>(client, key, OptimisticKey::encode, this::read);
     }
 
     public static DistributedAtomicLong of(Client client, String key) {
@@ -67,7 +67,7 @@ public final class DistributedAtomicLong {
 
     /** Asynchronous variant of {@link #add}. */
     public CompletableFuture<Long> addAsync(long number) {
-        return value.updateAndGetAsync(0L, old -> Math.addExact(old, number));
+        return value.addAsync(number, 0L, old -> Math.addExact(old, number));
     }
 
     /** Adds one. No other call returns the same number. */
@@ -82,7 +82,7 @@ public final class DistributedAtomicLong {
 
     /** Subtracts a number, and returns the new value; see {@link #add}. */
     public long subtract(long number) {
-        return value.updateAndGet(0L, old -> Math.subtractExact(old, number));
+        return Futures.await(value.addAsync(-number, 0L, old -> Math.subtractExact(old, number)));
     }
 
     /** Sets the counter if it has the expected value, and returns whether it had. */

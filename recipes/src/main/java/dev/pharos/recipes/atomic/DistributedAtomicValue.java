@@ -33,8 +33,9 @@ import java.util.function.UnaryOperator;
  * response is lost ({@link RetryingCommitter}).
  *
  * <p><b>Limits.</b> {@link CallOutcomeUnknownException} says that nobody can find out any more whether a change was
- * applied; the same is true after an interruption. {@link WriteConflictException} says that other clients changed the
- * key before each of a hundred attempts.
+ * applied; the same is true after an interruption. A change that keeps losing against others gets a turn of its own.
+ * Clients that write the key without these recipes ignore turns, and if they change it before each of a hundred
+ * attempts, the change fails with {@link WriteConflictException}.
  *
  * <p>The key holds only the value, so any client can read and write it. Thread-safe.
  */
@@ -157,6 +158,15 @@ public final class DistributedAtomicValue<T> {
         CompletableFuture<Optional<Bytes>> updated =
                 batcher.apply(old -> change.apply(old.map(decoder)).map(encoder));
         return Futures.propagateCancellation(updated, updated.thenApply(value -> value.map(decoder)));
+    }
+
+    /** Like {@link #updateAndGetAsync}, for a change of a counter that adds this number and does nothing else. */
+    CompletableFuture<T> addAsync(long addend, T initial, UnaryOperator<T> change) {
+        CompletableFuture<Optional<Bytes>> updated = batcher.add(
+                addend,
+                old -> Optional.of(
+                        encoder.apply(change.apply(old.<T>map(decoder).orElse(initial)))));
+        return Futures.propagateCancellation(updated, updated.thenApply(value -> decoder.apply(value.orElseThrow())));
     }
 
     /** Deletes the value. */

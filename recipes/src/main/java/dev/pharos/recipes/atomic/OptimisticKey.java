@@ -11,17 +11,22 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.internal.contention.FairTurn;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One key that is written only if it is unchanged since it was read (optimistic locking). Thread-safe. */
 final class OptimisticKey {
     /** Older reads are repeated, because the store may have compacted the history since. */
     private static final long RECENT_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
 
     private final Client client;
     private final RetryingCommitter committer;
@@ -91,14 +96,42 @@ final class OptimisticKey {
      * Writes or deletes the value, unless somebody has written it since.
      *
      * @param value empty deletes the current value, which must exist
+     * @param conditions must hold, too
      */
-    CompletableFuture<WriteResult> compareAndSet(ReadValue old, Optional<Bytes> value) {
+    CompletableFuture<WriteResult> compareAndSet(ReadValue old, Optional<Bytes> value, Compare... conditions) {
         Txn txn = Txn.when(Compare.modRevision(key, Operator.EQUAL, old.modRevision()))
+                .and(conditions)
                 .then(value.map(bytes -> put(old, bytes)).orElseGet(() -> Delete.key(key)))
                 .otherwise(Get.key(key));
         return committer
                 .commitExactlyOnce(txn, old.revision())
                 .thenApply(result -> new WriteResult(result.succeeded(), resultOf(result, value)));
+    }
+
+    /** Returns whether a value is one that a member adds to: none, or a number that is far from an overflow. */
+    static boolean canAddTo(ReadValue known) {
+        return known.value()
+                .map(value -> NUMBER.matcher(value.toUtf8()).matches())
+                .orElse(true);
+    }
+
+    static Bytes encode(long number) {
+        return Bytes.fromUtf8(Long.toString(number));
+    }
+
+    /** Lets a member of Pharos add a number. Completes with the sum, or with empty if nothing was written. */
+    CompletableFuture<OptionalLong> add(long addend, ReadValue known) {
+        return committer
+                .addExactlyOnce(key, addend, FairTurn.prefixOf(key), known.revision())
+                .thenApply(response -> {
+                    if (!response.getApplied()) {
+                        return OptionalLong.empty();
+                    }
+                    long revision = response.getHeader().getRevision();
+                    remember(new ReadValue(
+                            Optional.of(encode(response.getSum())), revision, revision, System.nanoTime()));
+                    return OptionalLong.of(response.getSum());
+                });
     }
 
     /** Keeps the lease of a value that somebody has bound to one. */

@@ -1,8 +1,11 @@
 package dev.pharos.recipes.atomic;
 
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.recipes.WriteConflictException;
 import dev.pharos.recipes.atomic.OptimisticKey.ReadValue;
+import dev.pharos.recipes.internal.contention.FairTurn;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
+import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -11,26 +14,70 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. One attempt
- * is under way at a time.
+ * Applies one change to an {@link OptimisticKey}, and repeats it until no other client writes in between. After a few
+ * attempts it takes its {@link FairTurn}. One attempt is under way at a time.
  */
 final class OptimisticUpdate {
     private static final int MAX_ATTEMPTS = 100;
     private static final Duration MAX_DELAY = Duration.ofMillis(100);
 
+    /** About a second, so that additions wait for the turns of others instead of all lining up behind them. */
+    private static final int MAX_ADDITIONS = 25;
+
     private final OptimisticKey key;
     private final UnaryOperator<Optional<Bytes>> transform;
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
+    private final FairTurn turn;
     private int attempts;
 
     OptimisticUpdate(OptimisticKey key, UnaryOperator<Optional<Bytes>> transform) {
         this.key = key;
         this.transform = transform;
+        this.turn = new FairTurn(key.client());
     }
 
-    /** Fails with {@link WriteConflictException} if other clients were faster at every attempt. */
+    /** Fails with {@link WriteConflictException} if clients that ignore turns were faster at every attempt. */
     CompletableFuture<Void> start() {
-        return key.readCached().thenCompose(this::attempt);
+        CompletableFuture<Void> updated = key.readCached().thenCompose(this::attempt);
+        return updated.handle((done, failure) -> turn.end())
+                .thenCompose(ended -> ended)
+                .thenCompose(ended -> updated);
+    }
+
+    /**
+     * Like {@link #start}, for a change that adds a number to a counter. A member of Pharos does that without conflicts.
+     * The change is then only applied to the old value for the sake of its results.
+     */
+    CompletableFuture<Void> add(long addend) {
+        return key.readCached().thenCompose(known -> add(addend, known, 1));
+    }
+
+    private CompletableFuture<Void> add(long addend, ReadValue known, int attempt) {
+        if (attempt > MAX_ADDITIONS || !key.client().hasOwnCalls() || !OptimisticKey.canAddTo(known)) {
+            backoff.reset();
+            return start();
+        }
+        return key.add(addend, known)
+                .handle((sum, failure) -> {
+                    if (failure != null) {
+                        return isRefusal(failure) ? start() : CompletableFuture.<Void>failedFuture(failure);
+                    } else if (sum.isEmpty()) {
+                        return backoff.next()
+                                .thenCompose(elapsed -> key.read())
+                                .thenCompose(current -> add(addend, current, attempt + 1));
+                    }
+                    Optional<Bytes> unused =
+                            transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
+                    return done();
+                })
+                .thenCompose(next -> next);
+    }
+
+    /** An older member does not know the call, and none accepts a very long key. */
+    private static boolean isRefusal(Throwable failure) {
+        return CompletionCause.of(failure) instanceof CallFailedException call
+                && call.outcome() == CallFailedException.Outcome.NOT_APPLIED
+                && call.isRefusal();
     }
 
     private CompletableFuture<Void> attempt(ReadValue old) {
@@ -38,7 +85,7 @@ final class OptimisticUpdate {
         return value.equals(old.value())
                 ? key.read()
                         .thenCompose(current -> current.modRevision() == old.modRevision() ? done() : retry(current))
-                : key.compareAndSet(old, value)
+                : key.compareAndSet(old, value, turn.conditions(List.of(key.key())))
                         .thenCompose(result -> result.succeeded() ? done() : retry(result.current()));
     }
 
@@ -52,8 +99,11 @@ final class OptimisticUpdate {
             return CompletableFuture.failedFuture(new WriteConflictException(List.of(key.key()), attempts));
         }
         CompletableFuture<Void> delay = backoff.next();
-        return delay.isDone()
-                ? attempt(current)
-                : delay.thenCompose(elapsed -> key.read()).thenCompose(this::attempt);
+        if (attempts >= FairTurn.ATTEMPTS_WITHOUT_TURN) {
+            delay = delay.thenCompose(elapsed -> turn.take(List.of(key.key())));
+        } else if (delay.isDone()) {
+            return attempt(current);
+        }
+        return delay.thenCompose(elapsed -> key.read()).thenCompose(this::attempt);
     }
 }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class UpdateBatcher {
     private static final int MAX_PENDING = 100_000;
 
+    /** The sum of a full batch then stays below 2^61, as members require. */
+    private static final long MAX_ADDEND = 1L << 44;
+
     private final OptimisticKey key;
     private List<PendingUpdate> pending = new ArrayList<>();
     private boolean writing;
@@ -27,7 +30,12 @@ final class UpdateBatcher {
 
     /** Completes with the new value. Fails with whatever the change throws; it changes nothing then. */
     CompletableFuture<Optional<Bytes>> apply(UnaryOperator<Optional<Bytes>> transform) {
-        PendingUpdate update = new PendingUpdate(transform);
+        return add(0, transform);
+    }
+
+    /** Like {@link #apply}, for a change of a counter that adds this number and does nothing else. */
+    CompletableFuture<Optional<Bytes>> add(long addend, UnaryOperator<Optional<Bytes>> transform) {
+        PendingUpdate update = new PendingUpdate(transform, addend);
         synchronized (this) {
             if (pending.size() == MAX_PENDING) {
                 throw new IllegalStateException(
@@ -46,7 +54,11 @@ final class UpdateBatcher {
     private void writeNext() {
         List<PendingUpdate> batch = takePending();
         if (!batch.isEmpty()) {
-            new OptimisticUpdate(key, value -> applyAll(batch, value)).start().whenComplete((ignored, failure) -> {
+            OptimisticUpdate write = new OptimisticUpdate(key, value -> applyAll(batch, value));
+            long sum = batch.stream().allMatch(PendingUpdate::isAddition)
+                    ? batch.stream().mapToLong(update -> update.addend).sum()
+                    : 0;
+            (sum == 0 ? write.start() : write.add(sum)).whenComplete((ignored, failure) -> {
                 // Starts the next batch first, because callbacks of this one may take long.
                 writeNext();
                 batch.forEach(update -> update.complete(failure));
@@ -74,11 +86,17 @@ final class UpdateBatcher {
     private static final class PendingUpdate {
         final CompletableFuture<Optional<Bytes>> result = new CompletableFuture<>();
         private final UnaryOperator<Optional<Bytes>> transform;
+        private final long addend;
         private Optional<Bytes> after = Optional.empty();
         private @Nullable RuntimeException exception;
 
-        PendingUpdate(UnaryOperator<Optional<Bytes>> transform) {
+        PendingUpdate(UnaryOperator<Optional<Bytes>> transform, long addend) {
             this.transform = transform;
+            this.addend = addend;
+        }
+
+        boolean isAddition() {
+            return addend != 0 && addend <= MAX_ADDEND && addend >= -MAX_ADDEND;
         }
 
         /**

@@ -9,6 +9,7 @@ import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.KeyValue;
+import dev.pharos.recipes.internal.contention.FairTurn;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.stm.Transaction.PendingWrite;
 import dev.pharos.wire.value.Bytes;
@@ -26,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
  * function.
  */
 final class CommitAttempt {
+    /** What servers accept by default. A transaction that has no room for the conditions of the turns ignores them. */
+    private static final int MAX_CONDITIONS = 128;
+
     private final RetryingCommitter committer;
     private final IsolationLevel isolation;
     private final List<Compare> guards;
@@ -48,7 +52,7 @@ final class CommitAttempt {
      */
     record WriteConflict(List<Bytes> written, Map<Bytes, GetResult> now) {}
 
-    Optional<WriteConflict> commit() {
+    Optional<WriteConflict> commit(FairTurn turn) {
         Compare[] conditions = conditions();
         if (conditions.length == 0 && writes.isEmpty()) {
             return Optional.empty();
@@ -60,8 +64,19 @@ final class CommitAttempt {
         if (!guards.isEmpty()) {
             txn = txn.otherwise(Txn.when(guards.toArray(Compare[]::new)));
         }
+        // Only these transactions need the permission for the prefix that the turns share with the receipts.
+        if (isAppliedOnce() && conditions.length + writes.size() < MAX_CONDITIONS) {
+            txn = txn.and(turn.conditions(writes.keySet()));
+        }
         TxnResult result = Futures.await(send(txn));
         return result.succeeded() ? Optional.empty() : Optional.of(conflict(checked, result));
+    }
+
+    /** Returns the keys that the function has read or written. */
+    Set<Bytes> usedKeys() {
+        Set<Bytes> keys = new LinkedHashSet<>(readSet.keys());
+        keys.addAll(writes.keySet());
+        return keys;
     }
 
     private Compare[] conditions() {
@@ -135,6 +150,7 @@ final class CommitAttempt {
                 now.put(key, response);
             }
         }
-        return new WriteConflict(written, now);
+        // If no key was written, another transaction has its turn.
+        return new WriteConflict(written.isEmpty() ? List.copyOf(writes.keySet()) : written, now);
     }
 }

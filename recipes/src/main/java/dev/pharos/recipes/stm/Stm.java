@@ -6,6 +6,7 @@ import dev.pharos.client.kv.Compare;
 import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.recipes.WriteConflictException;
+import dev.pharos.recipes.internal.contention.FairTurn;
 import dev.pharos.recipes.internal.retry.RetryBackoff;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.stm.CommitAttempt.WriteConflict;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Software transactional memory: transactions as plain code. A function reads and writes keys, and all of it is
- * committed atomically or not at all. After a conflict with another client the function runs again.
+ * committed atomically or not at all. After a conflict with another client the function runs again. A
+ * transaction that keeps losing gets a turn of its own, for which the others wait.
  *
  * <pre>{@code
  * long left = Stm.run(client, tx -> {
@@ -90,7 +92,7 @@ public final class Stm {
      * is written.
      *
      * @return the result of the last run
-     * @throws WriteConflictException if other clients wrote in between at every attempt
+     * @throws WriteConflictException if clients that ignore turns wrote in between at every attempt
      * @throws GuardFailedException if a guard condition doesn't hold
      */
     public <R extends @Nullable Object> R run(Function<Transaction, R> function) {
@@ -114,6 +116,16 @@ public final class Stm {
     }
 
     private <R extends @Nullable Object> R run(Function<Transaction, R> function, BooleanSupplier isWanted) {
+        FairTurn turn = new FairTurn(client);
+        try {
+            return run(function, isWanted, turn);
+        } finally {
+            Futures.awaitUninterruptibly(turn.end());
+        }
+    }
+
+    private <R extends @Nullable Object> R run(
+            Function<Transaction, R> function, BooleanSupplier isWanted, FairTurn turn) {
         RetryingCommitter committer = new RetryingCommitter(client);
         RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
         Map<Bytes, GetResult> prefetched = Map.of();
@@ -123,16 +135,21 @@ public final class Stm {
             if (!isWanted.getAsBoolean()) {
                 throw new CancellationException("the transaction was cancelled");
             }
-            Optional<WriteConflict> conflict = new CommitAttempt(committer, isolation, guards, transaction).commit();
+            CommitAttempt commit = new CommitAttempt(committer, isolation, guards, transaction);
+            Optional<WriteConflict> conflict = commit.commit(turn);
             if (conflict.isEmpty()) {
                 return result;
             }
             if (attempt == maxAttempts) {
                 throw new WriteConflictException(conflict.get().written(), attempt);
             }
+            boolean needsTurn = attempt >= FairTurn.ATTEMPTS_WITHOUT_TURN;
             CompletableFuture<Void> delay = backoff.next();
-            prefetched = delay.isDone() ? conflict.get().now() : Map.of();
+            prefetched = delay.isDone() && !needsTurn ? conflict.get().now() : Map.of();
             Futures.await(delay);
+            if (needsTurn) {
+                Futures.await(turn.take(commit.usedKeys()));
+            }
         }
     }
 }

@@ -166,6 +166,12 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_counter_with_a_long_name_or_a_huge_addend_counts_too() {
+        DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n".repeat(1000));
+        assertThat(LongStream.of(1, 1, 1, 1L << 62).map(counter::add)).containsExactly(1L, 2L, 3L, (1L << 62) + 3);
+    }
+
+    @Test
     void an_empty_key_is_rejected() {
         assertThatThrownBy(() -> DistributedAtomicLong.of(client, "")).isInstanceOf(IllegalArgumentException.class);
     }

@@ -25,6 +25,7 @@ import dev.pharos.kvstore.watch.protocol.ResponseOrigin;
 import dev.pharos.server.api.followers.FollowerService;
 import dev.pharos.server.api.grpc.AuthService;
 import dev.pharos.server.api.grpc.ClusterService;
+import dev.pharos.server.api.grpc.CounterService;
 import dev.pharos.server.api.grpc.KvService;
 import dev.pharos.server.api.grpc.LeaseService;
 import dev.pharos.server.api.grpc.MaintenanceService;
@@ -138,6 +139,7 @@ public final class GrpcServiceSet implements AutoCloseable {
                 new LockService(localClient).bindService(),
                 new ElectionService(localClient).bindService(),
                 new TurnService(localClient).bindService(),
+                new CounterService(kv).bindService(),
                 new QueueService(kv, waiting.claims()).bindService(),
                 followers.bindService(),
                 new HealthStatusManager().getHealthService().bindService(),

@@ -82,6 +82,11 @@ class PermissionMatrixTest {
             AwaitTurn            |          | name: 'app' key: 'secret' create_revision: 2
             Release              | p        | keys: 'app/k' create_revision: 1000000
             Release              |          | keys: 'app/k' keys: 'secret' create_revision: 2
+            Add | p        | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t'
+            Add |          | key: 'secret' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t'
+            Add |          | key: 'app/n' addend: 1 receipt_key: 'secret' fence_key: 'app/f' turn_prefix: 'app/t'
+            Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'secret' turn_prefix: 'app/t'
+            Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'sec'
             Claim                | p        | name: 'app' lease: 3 count: 1
             Claim                |          | name: 'app' lease: 2 count: 1
             Follow               | n r w p  |

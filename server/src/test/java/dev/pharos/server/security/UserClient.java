@@ -20,6 +20,7 @@ import dev.pharos.wire.proto.pharospb.Call;
 import dev.pharos.wire.proto.pharospb.CallBatch;
 import dev.pharos.wire.proto.pharospb.CallsGrpc;
 import dev.pharos.wire.proto.pharospb.ConsoleGrpc;
+import dev.pharos.wire.proto.pharospb.CountersGrpc;
 import dev.pharos.wire.proto.pharospb.FollowersGrpc;
 import dev.pharos.wire.proto.pharospb.QueuesGrpc;
 import dev.pharos.wire.proto.pharospb.TurnsGrpc;
@@ -66,6 +67,7 @@ record UserClient(Channel channel, String token) {
                         CallsGrpc.getServiceDescriptor(),
                         TurnsGrpc.getServiceDescriptor(),
                         QueuesGrpc.getServiceDescriptor(),
+                        CountersGrpc.getServiceDescriptor(),
                         FollowersGrpc.getServiceDescriptor(),
                         ConsoleGrpc.getServiceDescriptor(),
                         BackupsGrpc.getServiceDescriptor())

@@ -65,6 +65,7 @@ final class WriteGateTest {
             entry(Rpc.PROCLAIM, "leader {name: 'P' key: 'P/k' rev: REV} value: 'forged'"),
             entry(Rpc.RESIGN, "leader {name: 'P' key: 'P/k' rev: REV}"),
             entry(Rpc.RELEASE, "keys: 'P/k' create_revision: REV"),
+            entry(Rpc.ADD, "key: 'P/n' addend: 1 receipt_key: 'P/r' fence_key: 'P/f' turn_prefix: 'P/t/'"),
             entry(Rpc.CLAIM, "name: 'P/q' lease: 1 count: 1"),
             entry(Rpc.FOLLOW, "lease: 1 positions {prefix: 'P/followers/' revision: 1}"));
 

@@ -59,6 +59,7 @@ public final class AdversarialProxy implements AutoCloseable {
             "etcdserverpb.KV/Put",
             "etcdserverpb.KV/DeleteRange",
             "pharospb.Turns/Release",
+            "pharospb.Counters/Add",
             "pharospb.Queues/Claim");
     private static final Set<String> OTHER_TARGETS = Set.of(
             "etcdserverpb.KV/Range",

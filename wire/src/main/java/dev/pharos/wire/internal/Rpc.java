@@ -31,6 +31,7 @@ import dev.pharos.wire.proto.etcdserverpb.RequestOp;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchRequest;
+import dev.pharos.wire.proto.pharospb.AddRequest;
 import dev.pharos.wire.proto.pharospb.ClaimRequest;
 import dev.pharos.wire.proto.pharospb.FollowRequest;
 import dev.pharos.wire.proto.pharospb.IsWatchedRequest;
@@ -120,6 +121,7 @@ public enum Rpc {
     MULTIPLEX("pharospb.Calls/Multiplex", UNLOGGED, FOOTPRINT, ON_LEARNER),
     AWAIT_TURN("pharospb.Turns/AwaitTurn", READ, FOOTPRINT, WAITS, MULTIPLEXED),
     RELEASE("pharospb.Turns/Release", WRITE, FOOTPRINT, MULTIPLEXED),
+    ADD("pharospb.Counters/Add", WRITE, FOOTPRINT, MULTIPLEXED),
     CLAIM("pharospb.Queues/Claim", WRITE, FOOTPRINT, WAITS, MULTIPLEXED),
     FOLLOW("pharospb.Followers/Follow", WRITE, USER),
     IS_WATCHED("pharospb.Followers/IsWatched", READ, FOOTPRINT),
@@ -329,12 +331,8 @@ public enum Rpc {
                 footprint.readKeys(queueOf(((TurnRequest) request).getName()));
                 footprint.readKeys(single(((TurnRequest) request).getKey()));
             }
-            case RELEASE -> {
-                for (ByteString key : ((ReleaseRequest) request).getKeysList()) {
-                    footprint.readKeys(single(key));
-                    footprint.writeKeys(single(key));
-                }
-            }
+            case RELEASE -> visitRelease((ReleaseRequest) request, footprint);
+            case ADD -> visitAddition((AddRequest) request, footprint);
             case CLAIM -> {
                 visitContender(((ClaimRequest) request).getName(), footprint);
                 footprint.writeLease(((ClaimRequest) request).getLease());
@@ -414,6 +412,21 @@ public enum Rpc {
         if (!key.isEmpty()) {
             footprint.writeKeys(single(key));
         }
+    }
+
+    private static void visitRelease(ReleaseRequest release, Footprint footprint) {
+        for (ByteString key : release.getKeysList()) {
+            footprint.readKeys(single(key));
+            footprint.writeKeys(single(key));
+        }
+    }
+
+    private static void visitAddition(AddRequest addition, Footprint footprint) {
+        footprint.readKeys(single(addition.getKey()));
+        footprint.writeKeys(single(addition.getKey()));
+        footprint.writeKeys(single(addition.getReceiptKey()));
+        footprint.readKeys(single(addition.getFenceKey()));
+        footprint.readKeys(KeyRange.prefix(Bytes.fromByteString(addition.getTurnPrefix())));
     }
 
     private static KeyRange queueOf(ByteString name) {

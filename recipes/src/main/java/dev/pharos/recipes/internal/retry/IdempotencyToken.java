@@ -16,12 +16,11 @@ import java.util.concurrent.CompletableFuture;
  * @param sinceRevision a revision of the store before the transaction
  */
 record IdempotencyToken(Bytes key, Bytes value, long sinceRevision) {
-    static final String KEY_PREFIX = "pharos/receipt/";
-
     /** The first digit selects one of sixteen keys, so that a search doesn't read the tokens of all writers. */
     static IdempotencyToken create(long revision) {
         String number = UUID.randomUUID().toString();
-        return new IdempotencyToken(Bytes.fromUtf8(KEY_PREFIX + number.charAt(0)), Bytes.fromUtf8(number), revision);
+        return new IdempotencyToken(
+                Bytes.fromUtf8(RetryingCommitter.SHARED_PREFIX + number.charAt(0)), Bytes.fromUtf8(number), revision);
     }
 
     Put put() {

@@ -1,49 +1,60 @@
 package dev.pharos.recipes.internal.retry;
 
 import dev.pharos.client.Client;
-import dev.pharos.client.kv.Txn;
-import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.wire.internal.CompletionCause;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
- * Commits one transaction that must not be applied twice. One request is in flight at a time; each step hands the
+ * Commits one write that must not be applied twice. One request is in flight at a time; each step hands the
  * fields over to the next.
  */
 // The futures of the last callbacks in a chain are ignored.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class NonIdempotentCommit {
+final class NonIdempotentCommit<R> {
     private static final Duration MAX_DELAY = Duration.ofMillis(500);
 
     private final Client client;
     private final Executor executor;
-    private final Txn txn;
+    private final Function<WriteFence, CompletableFuture<R>> request;
+    private final LongFunction<CompletableFuture<R>> resultAt;
     private final Optional<IdempotencyToken> token;
     private final WriteFence fence;
-    private final CompletableFuture<TxnResult> response = new CompletableFuture<>();
+    private final CompletableFuture<R> response = new CompletableFuture<>();
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
     private final BooleanSupplier mayRetry = Timeouts.notExpired(RetryingCommitter.TIMEOUT);
 
     /** Whether an attempt ended with an unknown outcome, so that the transaction may have been applied. */
     private boolean ambiguous;
 
-    NonIdempotentCommit(Client client, Txn txn, Optional<IdempotencyToken> token) {
+    /**
+     * Prepares the commit.
+     *
+     * @param request sends the write. With a token, it must include that, and must go through the fence
+     * @param resultAt returns the result of a write that was applied at a revision, but whose response was lost
+     */
+    NonIdempotentCommit(
+            Client client,
+            Optional<IdempotencyToken> token,
+            Function<WriteFence, CompletableFuture<R>> request,
+            LongFunction<CompletableFuture<R>> resultAt) {
         this.client = client;
         this.executor = client.dispatcher().serialExecutor();
-        this.txn = txn;
+        this.request = request;
+        this.resultAt = resultAt;
         this.token = token;
         this.fence = WriteFence.withoutSession(
                 client, token.map(IdempotencyToken::sinceRevision).orElse(0L));
     }
 
-    CompletableFuture<TxnResult> start() {
+    CompletableFuture<R> start() {
         send();
         return response;
     }
@@ -52,10 +63,7 @@ final class NonIdempotentCommit {
         if (response.isDone()) {
             return;
         }
-        CompletableFuture<TxnResult> sent = token.isPresent()
-                ? fence.send(WriteFence.NO_LEASE, txn)
-                : client.kv().async().send(txn);
-        client.dispatcher().dispatch(sent).whenComplete((result, failure) -> {
+        client.dispatcher().dispatch(request.apply(fence)).whenComplete((result, failure) -> {
             if (failure == null) {
                 response.complete(result);
             } else {
@@ -85,11 +93,14 @@ final class NonIdempotentCommit {
         client.dispatcher()
                 .dispatch(fence.settle())
                 .thenCompose(settled -> token.orElseThrow().findRevision(client))
+                .thenCompose(revision -> revision.isPresent()
+                        ? resultAt.apply(revision.get()).thenApply(Optional::of)
+                        : CompletableFuture.completedFuture(Optional.<R>empty()))
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         handleFailure(CompletionCause.of(failure));
                     } else if (found.isPresent()) {
-                        response.complete(new TxnResult(found.get(), true, List.of()));
+                        response.complete(found.get());
                     } else {
                         ambiguous = false;
                         send();

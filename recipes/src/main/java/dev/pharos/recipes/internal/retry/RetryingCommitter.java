@@ -1,14 +1,22 @@
 package dev.pharos.recipes.internal.retry;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.client.Client;
 import dev.pharos.client.internal.Futures;
+import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
 import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.recipes.internal.retry.RetryingCall.RetryResult;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
+import dev.pharos.wire.proto.pharospb.AddRequest;
+import dev.pharos.wire.proto.pharospb.AddResponse;
+import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
 /**
  * Commits transactions, and retries for about ten seconds when servers fail.
@@ -24,6 +32,9 @@ import java.util.concurrent.CompletableFuture;
  * <p>Thread-safe.
  */
 public final class RetryingCommitter {
+    /** The prefix of the receipts, which every user of this class may read and write. */
+    public static final String SHARED_PREFIX = "pharos/receipt/";
+
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Client client;
@@ -41,7 +52,55 @@ public final class RetryingCommitter {
      */
     public CompletableFuture<TxnResult> commitExactlyOnce(Txn txn, long since) {
         IdempotencyToken token = IdempotencyToken.create(since);
-        return new NonIdempotentCommit(client, txn.then(token.put()), Optional.of(token)).start();
+        Txn withToken = txn.then(token.put());
+        return new NonIdempotentCommit<>(
+                        client,
+                        Optional.of(token),
+                        fence -> fence.send(WriteFence.NO_LEASE, withToken),
+                        RetryingCommitter::appliedAt)
+                .start();
+    }
+
+    private static CompletableFuture<TxnResult> appliedAt(long revision) {
+        return CompletableFuture.completedFuture(new TxnResult(revision, true, List.of()));
+    }
+
+    /**
+     * Lets a member of Pharos add a number to a counter, exactly once or not at all.
+     *
+     * @param turnPrefix nothing is added while a key has this prefix
+     * @param since a revision that the store had before
+     */
+    public CompletableFuture<AddResponse> addExactlyOnce(Bytes key, long addend, Bytes turnPrefix, long since) {
+        IdempotencyToken token = IdempotencyToken.create(since);
+        AddRequest request = AddRequest.newBuilder()
+                .setKey(key.toByteString())
+                .setAddend(addend)
+                .setReceiptKey(token.key().toByteString())
+                .setReceipt(token.value().toByteString())
+                .setFenceKey(ByteString.copyFromUtf8(WriteFence.permanentKey()))
+                .setTurnPrefix(turnPrefix.toByteString())
+                .build();
+        LongFunction<CompletableFuture<AddResponse>> call = revision ->
+                client.add(request.toBuilder().setFenceRevision(revision).build());
+        return new NonIdempotentCommit<>(
+                        client,
+                        Optional.of(token),
+                        fence -> fence.call(WriteFence.NO_LEASE, call),
+                        revision -> readSum(key, revision))
+                .start();
+    }
+
+    private CompletableFuture<AddResponse> readSum(Bytes key, long revision) {
+        return client.kv()
+                .async()
+                .get(Get.key(key).atRevision(revision))
+                .thenApply(then -> AddResponse.newBuilder()
+                        .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                        .setApplied(true)
+                        .setSum(Long.parseLong(
+                                then.first().orElseThrow().value().toUtf8()))
+                        .build());
     }
 
     /** Commits a transaction that may be applied twice: it only reads, or repeating it changes nothing. */
@@ -56,6 +115,8 @@ public final class RetryingCommitter {
      * outcome stays unknown.
      */
     public CompletableFuture<TxnResult> commitAtMostOnce(Txn txn) {
-        return new NonIdempotentCommit(client, txn, Optional.empty()).start();
+        return new NonIdempotentCommit<>(
+                        client, Optional.empty(), fence -> client.kv().async().send(txn), RetryingCommitter::appliedAt)
+                .start();
     }
 }

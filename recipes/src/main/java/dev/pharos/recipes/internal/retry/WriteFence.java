@@ -131,8 +131,13 @@ public final class WriteFence {
     /** Returns a fence for writes without a session. Its key is permanent, and is stored with the receipts. */
     public static WriteFence withoutSession(Client client, long knownRevision) {
         Context context = new Context(client, knownRevision, (lease, reason) -> {});
-        context.setWritable(IdempotencyToken.KEY_PREFIX, true);
-        return new WriteFence(context, List.of(IdempotencyToken.KEY_PREFIX));
+        context.setWritable(RetryingCommitter.SHARED_PREFIX, true);
+        return new WriteFence(context, List.of(RetryingCommitter.SHARED_PREFIX));
+    }
+
+    /** Returns the key of the fences {@link #withoutSession}. */
+    static String permanentKey() {
+        return new Ticket(Optional.of(RetryingCommitter.SHARED_PREFIX), NO_LEASE, 0).key();
     }
 
     /**

@@ -1,0 +1,115 @@
+package dev.pharos.recipes.internal.contention;
+
+import dev.pharos.client.Client;
+import dev.pharos.client.kv.Compare;
+import dev.pharos.recipes.internal.retry.RetryingCommitter;
+import dev.pharos.recipes.session.Session;
+import dev.pharos.wire.value.Bytes;
+import dev.pharos.wire.value.KeyRange;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives an optimistic update that keeps losing its turn (ADR 44). One step is under way at a time.
+ *
+ * <p>Each key has a queue of turns, which is normally empty. Every optimistic write has the {@linkplain #conditions condition} that the
+ * queue is empty. An update that has lost several times enters the queues of its keys, so all others fail from then on,
+ * and line up behind it.
+ *
+ * <p>A turn only decides who wins. The update keeps its own conditions, so it stays correct if the turn is lost, cannot
+ * be taken, or is ignored by another client.
+ */
+// Nothing waits for the end of the session.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class FairTurn {
+    /** A turn costs four writes, so an update first tries without one. */
+    public static final int ATTEMPTS_WITHOUT_TURN = 5;
+
+    /** How long a program that dies during its turn holds up the others. */
+    private static final Duration TTL = Duration.ofSeconds(5);
+
+    /** After this time, an update goes on as if it had its turn. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    private final Client client;
+
+    /** All updates enter queues in this order, so they cannot deadlock. */
+    private final SortedSet<String> queues = new TreeSet<>();
+
+    /** An interrupted update ends its turn while it is still entering a queue. */
+    private final List<HeadPosition> positions = new CopyOnWriteArrayList<>();
+
+    private @Nullable Session session;
+
+    public FairTurn(Client client) {
+        this.client = client;
+    }
+
+    /** Returns the prefix of the queue for a key. Keys whose checksums collide merely share their turns. */
+    public static Bytes prefixOf(Bytes key) {
+        return Bytes.fromUtf8(queueOf(key) + "/");
+    }
+
+    private static String queueOf(Bytes key) {
+        CRC32 checksum = new CRC32();
+        checksum.update(key.toByteString().asReadOnlyByteBuffer());
+        return RetryingCommitter.SHARED_PREFIX + "turn/" + Long.toHexString(checksum.getValue());
+    }
+
+    /** Returns the conditions for a write of these keys: nobody else has the turn or waits for it. */
+    public Compare[] conditions(Collection<Bytes> keys) {
+        return keys.stream()
+                .filter(key -> !queues.contains(queueOf(key)))
+                .map(FairTurn::prefixOf)
+                .map(prefix -> Compare.absent(prefix).forAll(KeyRange.prefix(prefix)))
+                .toArray(Compare[]::new);
+    }
+
+    /** Waits for the turn of these keys, in addition to earlier ones, unless the update still has it. Never fails, and completes on a callback thread. */
+    public CompletableFuture<Void> take(Collection<Bytes> keys) {
+        boolean isLost =
+                positions.stream().anyMatch(position -> position.remaining().isZero());
+        if (!queues.addAll(keys.stream().map(FairTurn::queueOf).toList()) && !isLost) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Session own = session == null ? Session.openRecovering(client, TTL) : session;
+        session = own;
+        long deadline = System.nanoTime() + MAX_WAIT.toNanos();
+        CompletableFuture<Void> taken = leaveQueues();
+        for (String queue : queues) {
+            taken = taken.thenCompose(earlier -> ContenderQueue.of(own, queue)
+                    .enter("")
+                    .orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    .thenAccept(positions::add));
+        }
+        return client.dispatcher().dispatch(taken.exceptionally(withoutTurn -> null));
+    }
+
+    /** Ends the turn, if there is one. Never fails. */
+    public CompletableFuture<Void> end() {
+        Session own = session;
+        if (own == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> left = leaveQueues();
+        left.thenRunAsync(own::close, client.dispatcher().serialExecutor());
+        return client.dispatcher().dispatch(left);
+    }
+
+    private CompletableFuture<Void> leaveQueues() {
+        CompletableFuture<?>[] releases =
+                positions.stream().map(HeadPosition::releaseEarly).toArray(CompletableFuture[]::new);
+        positions.clear();
+        return CompletableFuture.allOf(releases)
+                .exceptionally(endsWithTheLease -> null)
+                .completeOnTimeout(null, TTL.toNanos(), TimeUnit.NANOSECONDS);
+    }
+}
