@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -30,6 +31,16 @@ public final class ProcessCluster implements AutoCloseable {
      * @param port the first of consecutive ports, two for each member
      */
     public ProcessCluster(Path folder, List<String> program, int port, int size) throws InterruptedException {
+        this(folder, program, port, size, IntUnaryOperator.identity());
+    }
+
+    /**
+     * Starts members that reach each other through other ports than those at which they listen.
+     *
+     * @param route returns the port that leads to a member's peer port
+     */
+    public ProcessCluster(Path folder, List<String> program, int port, int size, IntUnaryOperator route)
+            throws InterruptedException {
         this.folder = folder;
         try {
             Files.createDirectories(folder);
@@ -37,7 +48,7 @@ public final class ProcessCluster implements AutoCloseable {
             throw new UncheckedIOException(failure);
         }
         String initialCluster = IntStream.range(0, size)
-                .mapToObj(place -> "m" + place + "=" + url(port + size + place))
+                .mapToObj(place -> "m" + place + "=" + url(route.applyAsInt(port + size + place)))
                 .collect(Collectors.joining(","));
         for (int place = 0; place < size; place++) {
             String client = url(port + place);
@@ -49,7 +60,11 @@ public final class ProcessCluster implements AutoCloseable {
                     "--data-dir",
                     folder.resolve("m" + place).toString()));
             command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
-            command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
+            command.addAll(List.of(
+                    "--listen-peer-urls",
+                    peer,
+                    "--initial-advertise-peer-urls",
+                    url(route.applyAsInt(port + size + place))));
             command.addAll(List.of("--initial-cluster", initialCluster, "--quota-backend-bytes", QUOTA_BYTES));
             command.addAll(List.of("--log-level", "error"));
             nodes.add(

@@ -1,8 +1,11 @@
 package dev.pharos.benchmarks.recipes;
 
+import dev.pharos.benchmarks.cluster.DelayedNetwork;
 import dev.pharos.benchmarks.cluster.MemberProcess;
 import dev.pharos.benchmarks.cluster.ProcessCluster;
 import dev.pharos.client.Client;
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
 import dev.pharos.discovery.DiscoveryClient;
 import dev.pharos.discovery.catalog.ServiceView;
 import dev.pharos.discovery.registration.RegistrationRequest;
@@ -18,13 +21,13 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /** Pharos' recipes, with their defaults, on members of Pharos or etcd. */
-record PharosService(ProcessCluster cluster) implements Service {
+record PharosService(ProcessCluster cluster, DelayedNetwork network) implements Service {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Override
     public Program connect() {
         return new PharosProgram(Client.connect(members().stream()
-                .map(member -> "127.0.0.1:" + member.endpoint().port())
+                .map(member -> "127.0.0.1:" + network.portTo(member.endpoint().port()))
                 .toArray(String[]::new)));
     }
 
@@ -64,6 +67,12 @@ record PharosService(ProcessCluster cluster) implements Service {
                 work.run();
                 handle.close();
             };
+        }
+
+        @Override
+        public Step writeUnderLock(String name) {
+            DistributedLock lock = DistributedLock.of(session, name);
+            return () -> lock.acquire(TIMEOUT).commitAndRelease(Txn.of(Put.of("written", "")));
         }
 
         @Override

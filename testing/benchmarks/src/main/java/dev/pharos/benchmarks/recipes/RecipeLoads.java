@@ -65,6 +65,10 @@ final class RecipeLoads implements AutoCloseable {
         repeat(row, steps);
     }
 
+    void guardedWrites() throws Exception {
+        repeat("acquire, write, release, 1 contender", List.of(program(0).writeUnderLock("locks/written")));
+    }
+
     void counter() throws Exception {
         List<Step> steps = new ArrayList<>();
         for (int number = 0; number < 8; number++) {

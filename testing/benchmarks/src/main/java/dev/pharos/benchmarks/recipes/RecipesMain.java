@@ -1,23 +1,29 @@
 package dev.pharos.benchmarks.recipes;
 
 import dev.pharos.benchmarks.cluster.ComparisonTable;
+import dev.pharos.benchmarks.cluster.DelayedNetwork;
 import dev.pharos.benchmarks.cluster.ProcessCluster;
 import dev.pharos.benchmarks.load.LoadException;
 import dev.pharos.benchmarks.load.Options;
 import dev.pharos.kvstore.datadir.DurableDirectories;
+import dev.pharos.wire.internal.text.GoDuration;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -25,8 +31,18 @@ import java.util.Set;
  * fresh servers and a fresh JVM for the clients, because the first minute counts on both sides.
  */
 public final class RecipesMain {
-    private static final List<String> NAMES =
-            List.of("pharos", "members", "servers", "seconds", "rounds", "kills", "only", "work", "visit");
+    private static final List<String> NAMES = List.of(
+            "pharos",
+            "members",
+            "servers",
+            "seconds",
+            "rounds",
+            "kills",
+            "only",
+            "work",
+            "sync-delay",
+            "network-delay",
+            "visit");
 
     /** Below the range of ephemeral ports. */
     private static final int FIRST_PORT = 13_900;
@@ -53,7 +69,7 @@ public final class RecipesMain {
         ComparisonTable table = new ComparisonTable();
         for (String letter : options.text("servers", "AB").split("", -1)) {
             if (!letter.isEmpty()) {
-                collect(letter.equals("A") ? "ZooKeeper" : "Pharos", List.of(arguments), table);
+                collect(letter.equals("A") ? "ZooKeeper" : "Pharos", List.of(arguments), options, table);
             }
         }
         OUT.println(table.markdown());
@@ -62,6 +78,7 @@ public final class RecipesMain {
     private static Options read(String[] arguments) {
         Options options = Options.read(List.of(arguments), NAMES);
         List.of("seconds", "rounds", "kills").forEach(name -> options.number(name, 0));
+        List.of("sync-delay", "network-delay").forEach(name -> delay(options, name));
         Set<String> loads = loads(options, options.number("members", 1) > 1).keySet();
         if (options.has("only")
                 && !loads.containsAll(List.of(options.text("only", "").split(",")))) {
@@ -79,13 +96,16 @@ public final class RecipesMain {
         return List.of(java, option, noLog, "-cp", System.getProperty("java.class.path"), main.getName());
     }
 
-    private static void collect(String name, List<String> arguments, ComparisonTable table)
+    private static void collect(String name, List<String> arguments, Options options, ComparisonTable table)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(java(RecipesMain.class, "-Xmx1g"));
         command.addAll(arguments);
         command.addAll(List.of("--visit", name));
-        Process visit =
-                new ProcessBuilder(command).redirectError(Redirect.INHERIT).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.INHERIT);
+        if (options.has("sync-delay")) {
+            builder.environment().put("LD_PRELOAD", compileSlowSync(options).toString());
+        }
+        Process visit = builder.start();
         visit.inputReader(StandardCharsets.UTF_8)
                 .lines()
                 .map(line -> line.split("\t", -1))
@@ -100,15 +120,40 @@ public final class RecipesMain {
         }
     }
 
+    /** Returns a library that delays each sync of the processes that preload it. */
+    private static Path compileSlowSync(Options options) throws IOException, InterruptedException {
+        Path library = Files.createDirectories(Path.of(options.text("work", "target")))
+                .resolve("slow-sync.so")
+                .toAbsolutePath();
+        String delay = "-DDELAY_NANOS=" + delay(options, "sync-delay").toNanos();
+        Process compiler = new ProcessBuilder("cc", "-shared", "-fPIC", delay, "-o", library.toString(), "-xc", "-")
+                .redirectError(Redirect.INHERIT)
+                .start();
+        try (InputStream source = RecipesMain.class.getResourceAsStream("slow-sync.c");
+                OutputStream input = compiler.getOutputStream()) {
+            Objects.requireNonNull(source).transferTo(input);
+        }
+        if (compiler.waitFor() != 0) {
+            throw new LoadException("--sync-delay needs a C compiler with the headers of the C library", null);
+        }
+        return library;
+    }
+
+    private static Duration delay(Options options, String name) {
+        return GoDuration.parse(options.text(name, "0s"));
+    }
+
     private static void visit(Options options) throws Exception {
         Path folder = Files.createTempDirectory(
                         Files.createDirectories(Path.of(options.text("work", "target"))), "recipes")
                 .toAbsolutePath();
         int size = (int) options.number("members", 1);
         List<String> pharos = List.of(options.text("pharos", "bin/pharos").split(" "));
-        try (Service service = options.text("visit", "").equals("Pharos")
-                ? new PharosService(new ProcessCluster(folder, pharos, FIRST_PORT, size))
-                : new ZooKeeperService(folder, FIRST_PORT, size)) {
+        try (DelayedNetwork network = new DelayedNetwork(delay(options, "network-delay"));
+                Service service = options.text("visit", "").equals("Pharos")
+                        ? new PharosService(
+                                new ProcessCluster(folder, pharos, FIRST_PORT, size, network::portTo), network)
+                        : new ZooKeeperService(folder, FIRST_PORT, size, network)) {
             service.awaitLeader();
             long rounds = options.number("rounds", 3);
             for (int round = 1; round <= rounds; round++) {
@@ -134,6 +179,7 @@ public final class RecipesMain {
         all.put("lock-1", loads -> loads.locks("one lock, 1 contender", 1, 1));
         all.put("lock-10", loads -> loads.locks("one lock, 10 contenders", 10, 1));
         all.put("lock-100", loads -> loads.locks("one lock, 100 contenders", 100, 1));
+        all.put("lock-write", RecipeLoads::guardedWrites);
         all.put("queue", RecipeLoads::queue);
         all.put("counter", RecipeLoads::counter);
         all.put("discovery", RecipeLoads::discovery);

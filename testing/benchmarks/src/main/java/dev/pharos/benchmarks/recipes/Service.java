@@ -16,6 +16,9 @@ interface Service extends AutoCloseable {
         /** Returns a step that acquires the lock, runs the work, and releases the lock. */
         Step lock(String name, Runnable work);
 
+        /** Returns a step that acquires the lock, writes a key, and releases the lock. */
+        Step writeUnderLock(String name);
+
         Step increment(String counter);
 
         Step produce(String queue);

@@ -1,5 +1,6 @@
 package dev.pharos.benchmarks.recipes;
 
+import dev.pharos.benchmarks.cluster.DelayedNetwork;
 import dev.pharos.benchmarks.cluster.MemberProcess;
 import dev.pharos.benchmarks.load.Endpoint;
 import dev.pharos.benchmarks.load.LoadException;
@@ -30,14 +31,17 @@ final class ZooKeeperService implements Service {
     private static final long START_SECONDS = 120;
 
     private final List<MemberProcess> members = new ArrayList<>();
+    private final DelayedNetwork network;
 
     /** @param port the first of consecutive ports, three for each member */
-    ZooKeeperService(Path folder, int port, int size) throws IOException {
-        StringBuilder peers = new StringBuilder();
-        for (int id = 0; size > 1 && id < size; id++) {
-            peers.append("server.%d=127.0.0.1:%d:%d%n".formatted(id, port + size + id, port + 2 * size + id));
-        }
+    ZooKeeperService(Path folder, int port, int size, DelayedNetwork network) throws IOException {
+        this.network = network;
         for (int id = 0; id < size; id++) {
+            StringBuilder peers = new StringBuilder();
+            for (int other = 0; size > 1 && other < size; other++) {
+                int quorumPort = other == id ? port + size + other : network.portTo(port + size + other);
+                peers.append("server.%d=127.0.0.1:%d:%d%n".formatted(other, quorumPort, port + 2 * size + other));
+            }
             Path data = Files.createDirectories(folder.resolve("m" + id));
             Files.writeString(data.resolve("myid"), Integer.toString(id));
             Path config = Files.writeString(
@@ -59,7 +63,7 @@ final class ZooKeeperService implements Service {
     @Override
     public Program connect() throws InterruptedException {
         String addresses = members.stream()
-                .map(member -> "127.0.0.1:" + member.endpoint().port())
+                .map(member -> "127.0.0.1:" + network.portTo(member.endpoint().port()))
                 .collect(Collectors.joining(","));
         // Curator's introduction waits a second before the first retry, which would be most of a failover.
         CuratorFramework curator = CuratorFrameworkFactory.newClient(addresses, new ExponentialBackoffRetry(10, 10));
@@ -116,6 +120,9 @@ final class ZooKeeperService implements Service {
         private final CuratorFramework curator;
         private final List<Runnable> endings = new ArrayList<>();
 
+        /** Setting a node that exists takes one request instead of two. */
+        private boolean isWritten;
+
         CuratorProgram(CuratorFramework curator) {
             this.curator = curator;
         }
@@ -126,6 +133,21 @@ final class ZooKeeperService implements Service {
             return () -> {
                 lock.acquire();
                 work.run();
+                lock.release();
+            };
+        }
+
+        @Override
+        public Step writeUnderLock(String name) {
+            InterProcessMutex lock = new InterProcessMutex(curator, "/" + name);
+            return () -> {
+                lock.acquire();
+                if (isWritten) {
+                    curator.setData().forPath("/written");
+                } else {
+                    write();
+                    isWritten = true;
+                }
                 lock.release();
             };
         }

@@ -1,5 +1,6 @@
 package dev.pharos.benchmarks.sites;
 
+import dev.pharos.benchmarks.cluster.DelayedNetwork;
 import dev.pharos.benchmarks.cluster.ProcessCluster;
 import dev.pharos.benchmarks.load.Options;
 import dev.pharos.client.Client;
@@ -75,8 +76,7 @@ public final class SitesMain {
                         Files.createDirectory(folder.resolve("b")), List.of(pharos), TARGET_PORT, 1);
                 Client source = Client.connect(a.leader().endpoint().toString());
                 Client target = Client.connect(b.leader().endpoint().toString());
-                DelayProxy line = new DelayProxy(
-                        a.leader().endpoint().port(), Duration.ofMillis(options.number("round-trip", 200) / 2))) {
+                DelayedNetwork line = new DelayedNetwork(Duration.ofMillis(options.number("round-trip", 200) / 2))) {
             for (int i = 0; i < SERVICES; i++) {
                 source.kv().put("discovery/s" + i + "/settings", "{\"export\":\"true\"}");
             }
@@ -88,7 +88,8 @@ public final class SitesMain {
                             "agent",
                             "--site=b",
                             "--endpoints=" + near,
-                            "--import=a=" + line.url(),
+                            "--import=a=" + "http://127.0.0.1:"
+                                    + line.portTo(a.leader().endpoint().port()),
                             "--data-dir=" + folder.resolve("agent"),
                             "--import-max-bytes=134217728",
                             "--dns-addr=off",
@@ -96,7 +97,8 @@ public final class SitesMain {
                             "--listen-addr=off")
                     : List.of(
                             options.text("etcdctl", "etcdctl"),
-                            "--endpoints=" + line.url(),
+                            "--endpoints=" + "http://127.0.0.1:"
+                                    + line.portTo(a.leader().endpoint().port()),
                             "make-mirror",
                             "--prefix=discovery/",
                             "--dest-prefix=" + COPY,

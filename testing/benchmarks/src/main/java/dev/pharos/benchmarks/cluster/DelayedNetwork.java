@@ -1,4 +1,4 @@
-package dev.pharos.benchmarks.sites;
+package dev.pharos.benchmarks.cluster;
 
 import dev.pharos.wire.internal.EventLoopShutdown;
 import io.netty.bootstrap.Bootstrap;
@@ -16,16 +16,28 @@ import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A TCP proxy that delays all bytes by the same time, like a long line, without limiting the bandwidth. */
-final class DelayProxy implements AutoCloseable {
+/** TCP proxies that delay all bytes by the same time, without limiting the bandwidth. Owned by the main thread. */
+// The ignored futures belong to scheduled writes.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class DelayedNetwork implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final Duration oneWay;
-    private final int port;
+    private final Map<Integer, Integer> proxyPorts = new HashMap<>();
 
-    DelayProxy(int serverPort, Duration oneWay) throws InterruptedException {
+    public DelayedNetwork(Duration oneWay) {
         this.oneWay = oneWay;
+    }
+
+    /** Returns the local port that leads to a server's port. Without a delay, that is the same one. */
+    public int portTo(int serverPort) {
+        return oneWay.isZero() ? serverPort : proxyPorts.computeIfAbsent(serverPort, this::listen);
+    }
+
+    private int listen(int serverPort) {
         Channel listener = new ServerBootstrap()
                 .group(loop)
                 .channel(EpollServerSocketChannel.class)
@@ -33,27 +45,31 @@ final class DelayProxy implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel client) {
-                        ChannelFuture server = new Bootstrap()
-                                .group(loop)
-                                .channel(EpollSocketChannel.class)
-                                .handler(new Forwarder(client))
-                                .connect("127.0.0.1", serverPort);
-                        client.pipeline().addLast(new Forwarder(server.channel()));
-                        server.addListener(connected -> client.config().setAutoRead(true));
+                        connect(client, serverPort);
                     }
                 })
                 .bind("127.0.0.1", 0)
-                .sync()
+                .syncUninterruptibly()
                 .channel();
-        this.port = ((InetSocketAddress) listener.localAddress()).getPort();
+        return ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
-    String url() {
-        return "http://127.0.0.1:" + port;
+    private void connect(Channel client, int serverPort) {
+        ChannelFuture server = new Bootstrap()
+                .group(loop)
+                .channel(EpollSocketChannel.class)
+                .handler(new Forwarder(client))
+                .connect("127.0.0.1", serverPort);
+        client.pipeline().addLast(new Forwarder(server.channel()));
+        server.addListener(connected -> {
+            if (connected.isSuccess()) {
+                client.config().setAutoRead(true);
+            } else {
+                client.close();
+            }
+        });
     }
 
-    // The ignored futures belong to scheduled writes.
-    @SuppressWarnings("FutureReturnValueIgnored")
     private final class Forwarder extends ChannelInboundHandlerAdapter {
         private final Channel other;
 
@@ -68,7 +84,7 @@ final class DelayProxy implements AutoCloseable {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            other.close();
+            loop.schedule(() -> other.close(), oneWay.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         @Override
