@@ -56,7 +56,8 @@ final class GoldenTest {
     @ParameterizedTest
     @ValueSource(strings = {"keys", "txn", "leases", "members", "endpoints", "arguments", "users"})
     void the_output_matches_that_of_etcdctl(String name) throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"))) {
+        // On a busy machine, a password of the default cost can take longer than etcdctl's two seconds for a login.
+        try (LocalCluster cluster = LocalCluster.start(folder.resolve("data"), "--bcrypt-cost=4")) {
             compare(name, names(cluster), Map.of());
         }
     }
