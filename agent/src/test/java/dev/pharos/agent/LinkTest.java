@@ -13,6 +13,7 @@ import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.client.watch.Watcher;
+import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.etcd.EtcdProcess;
 import dev.pharos.testkit.selection.Prerequisites;
 import dev.pharos.testkit.tls.TestCertificate;
@@ -304,6 +305,22 @@ final class LinkTest {
         line.heal();
 
         agent.awaitAnswer("orders.service.pharos", Type.A, "10.0.0.1");
+    }
+
+    @Test
+    @Tag("long")
+    void a_deletion_that_is_too_large_for_the_feed_empties_the_copy() throws Exception {
+        a.put("config/colour", "red");
+        // A link leaves out keys of this length, but their deletion is in its feed.
+        for (int i = 0; i < 130; i++) {
+            a.put("config/" + i + "x".repeat(100_000), "");
+        }
+        link();
+        Await.until(() -> b.read("sites/a/config/").containsKey("colour"));
+
+        a.client.kv().delete(Delete.prefix("config/"));
+
+        Await.until(() -> b.read("sites/a/config/").isEmpty());
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.pharos.agent.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.agent.link.SiteCopy.Change;
+import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
@@ -45,6 +46,9 @@ final class LinkSession {
 
     /** Whether the last replay has been given up, because a comparison is faster. */
     private boolean isOverrun;
+
+    /** Whether the feed has left out a huge revision of the known history, which may have deleted all keys. */
+    private boolean hasSkippedRevision;
 
     LinkSession(LinkSource source, SiteCopy copy, KeySelector selector, LinkReporter reporter, LinkOptions options) {
         this.source = source;
@@ -122,7 +126,7 @@ final class LinkSession {
                 now.getRevision(),
                 pair -> state.updateAndGet(
                         before -> before.toggleKey(pair.key()).withPut(pair)));
-        if (wanted.isEmpty() && copy.size() > 0 && copy.checkpoint().isPresent()) {
+        if (wanted.isEmpty() && copy.size() > 0 && copy.checkpoint().isPresent() && !hasSkippedRevision) {
             throw new LinkException("the source suddenly has nothing to copy, and may have lost its data; restore it,"
                     + " or empty the copy with: pharos sites accept "
                     + options.site().site());
@@ -131,6 +135,7 @@ final class LinkSession {
         List<Change> changes = copy.difference(options.prefix(), wanted);
         write(changes, reached);
         exportsInARow = 0;
+        hasSkippedRevision = false;
         LOG.log(
                 System.Logger.Level.INFO,
                 "{0} has compared the states at revision {1}; keys: {2}, writes: {3}",
@@ -167,6 +172,12 @@ final class LinkSession {
                 }
             } else if (item instanceof SourceFeed.Ended ended) {
                 copy.flush();
+                hasSkippedRevision = ended.failure()
+                        .filter(ReloadingListener::isRevisionTooLarge)
+                        .isPresent();
+                if (hasSkippedRevision) {
+                    return true;
+                }
                 Optional<RuntimeException> failure = ended.failure().filter(reason -> !isOtherHistory(reason));
                 if (failure.isPresent()) {
                     throw failure.get();

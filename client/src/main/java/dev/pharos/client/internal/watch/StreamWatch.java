@@ -117,7 +117,7 @@ public final class StreamWatch {
         }
         if (isRevisionTooLarge()) {
             cancel();
-            String text = "revision " + nextRevision + " is too large for one batch";
+            String text = "revision " + nextRevision + ReloadingListener.TOO_LARGE;
             deliver(CallFailedException.of(Status.RESOURCE_EXHAUSTED.withDescription(text), Outcome.NOT_APPLIED));
         }
     }
