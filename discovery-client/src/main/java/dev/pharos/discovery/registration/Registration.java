@@ -411,7 +411,9 @@ public final class Registration implements HealthPublisher, AutoCloseable {
      */
     private void drain(DrainMode mode) {
         CompletableFuture<Long> written = key.whenPresent();
-        Futures.awaitCompletion(written, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
+        if (key.refusal().isEmpty()) {
+            Futures.awaitCompletion(written, DRAIN_WRITE_TIMEOUT.minus(CHECK_TIMEOUT));
+        }
         String cause =
                 written.isDone() ? "its session has ended" : diagnose().join().getMessage();
         if (written.isDone() && !written.isCompletedExceptionally()) {
@@ -431,9 +433,8 @@ public final class Registration implements HealthPublisher, AutoCloseable {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "{0} stops without notice, and may get calls until its lease expires;"
-                            + " could not write its status for {1} s: {2}",
+                            + " could not write its status: {1}",
                     published.label(),
-                    DRAIN_WRITE_TIMEOUT.toSeconds(),
                     cause);
         }
     }
