@@ -178,6 +178,10 @@ final class ConfigCommandsTest {
 
         assertRefused("config rollback --application orders --yes", "rollback 3 --application application or");
         cluster.succeed("config rollback 3 --application application --yes");
+        write("orders.yml", "days: 2");
+        push("");
+        client.kv().put("config/application/days", "3");
+        assertRefused("config rollback --application orders --yes", "direct write to config/application/days");
     }
 
     @Test

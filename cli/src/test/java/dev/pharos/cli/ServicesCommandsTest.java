@@ -207,7 +207,7 @@ final class ServicesCommandsTest {
             runSuccessfully("drain", "orders", "a", "--wait", "60s");
             assertThat(runSuccessfully("drain", "orders", "a", "--wait", "60s")).contains("draining");
             runSuccessfully("weight", "orders", "a", "7");
-            runSuccessfully("drain", "orders", "a", "--wait", "60s", "--reason", "again");
+            runSuccessfully("drain", "orders", "a", "--wait", "60s", "--reason", "again", "--ahead");
             client.kv().put("discovery.followers/orders/hanging", "1");
             assertThat(run("drain", "orders", "b", "--wait", "1ms").err()).isEqualTo("""
                             no instance of orders is available now

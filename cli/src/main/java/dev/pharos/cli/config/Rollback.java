@@ -50,6 +50,12 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
     /** The application also reads the shared files, so a newer change of those may be the one that hurts it. */
     private void requireNoNewerSharedChange(long push) {
         Rollback shared = new Rollback(store, state, Optional.of(ConfigFolder.SHARED_APPLICATION));
+        List<String> direct = shared.selected(state.unrecorded());
+        if (!direct.isEmpty()) {
+            throw refusal("the newest change is a direct write to " + String.join(", ", direct)
+                    + ", which all applications read. See pharos undo for that, or revert the last push with: "
+                    + command(Long.toString(push)));
+        }
         for (ConfigVersion newer :
                 state.versions().tailMap(push, false).descendingMap().values()) {
             List<String> files = shared.selected(state.changesOf(newer));

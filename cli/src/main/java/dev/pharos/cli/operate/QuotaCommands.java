@@ -163,6 +163,8 @@ public final class QuotaCommands {
         try (ServicesContext context = ServicesContext.connect(command)) {
             for (Endpoint endpoint : context.client().endpoints()) {
                 try (Client member = context.client().forEndpoint(endpoint)) {
+                    // A member that is cut off from the others would list outdated leases.
+                    member.kv().withTimeout(context.timeout()).get(subject.key());
                     Optional<String> problem =
                             clean(subject, new ConsolePages(member, context.timeout()), revoked, progress);
                     // Each member knows all leases of a user, but only the one that granted a lease knows its address.

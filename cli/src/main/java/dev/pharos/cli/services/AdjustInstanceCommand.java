@@ -96,8 +96,11 @@ public final class AdjustInstanceCommand implements Command {
             String service = positional.get(0);
             String id = positional.get(1);
             context.requireNames(service, id);
-            Optional<InstanceRecord> before =
-                    command.arguments().isTrue("ahead") ? Optional.empty() : Optional.of(context.instance(service, id));
+            Optional<InstanceRecord> before = command.arguments().isTrue("ahead")
+                    ? context.registry()
+                            .service(service)
+                            .map(known -> known.recordsById().get(id))
+                    : Optional.of(context.instance(service, id));
             Optional<InstanceRecord> drained = before.filter(record ->
                     record.override().flatMap(InstanceOverride::status).equals(DRAINING));
             boolean isRepeat = time.isEmpty()
