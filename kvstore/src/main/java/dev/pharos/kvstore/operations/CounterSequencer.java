@@ -2,10 +2,8 @@ package dev.pharos.kvstore.operations;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import dev.pharos.kvstore.backend.BackendClosedException;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.RangeQuery;
-import dev.pharos.kvstore.model.RequestRejectedException;
 import dev.pharos.kvstore.mvcc.ReadView;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.raft.model.Payload;
@@ -19,7 +17,9 @@ import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -38,6 +38,9 @@ public final class CounterSequencer {
     /** Bounds the memory and the time for a prediction. More concurrent additions than this conflict. */
     private static final int MAX_PENDING = 512;
 
+    /** A read may wait for the disk, and the raft loop must get to its heartbeats. Further additions conflict. */
+    private static final int MAX_READS_PER_ITERATION = 64;
+
     private static final long NO_INDEX = Long.MAX_VALUE;
 
     /** No key has this version, so the command has no effect unless a member fills it in. */
@@ -52,6 +55,9 @@ public final class CounterSequencer {
 
     /** The additions that may not be applied yet, in the order of the log. */
     private final Deque<Addition> pending = new ArrayDeque<>();
+
+    /** The counters that this iteration of the raft loop has read from the store. */
+    private final Map<ByteString, State> stored = new HashMap<>();
 
     public CounterSequencer(Supplier<ReadView> store) {
         this.store = store;
@@ -117,7 +123,9 @@ public final class CounterSequencer {
 
     /** An addition that the store has applied already, or that will fail, does not match the state before it. */
     private State predict(ByteString key) {
-        State state = read(Bytes.fromByteString(key));
+        State state = stored.size() < MAX_READS_PER_ITERATION
+                ? stored.computeIfAbsent(key, first -> read(Bytes.fromByteString(key)))
+                : stored.getOrDefault(key, UNKNOWN);
         for (Addition earlier : pending) {
             if (earlier.before().equals(state) && earlier.key().equals(key)) {
                 state = new State(state.version() + 1, earlier.sum());
@@ -139,13 +147,15 @@ public final class CounterSequencer {
             Bytes value =
                     view.range(RangeQuery.of(KeyRange.single(key))).kvs().get(0).value();
             return new State(entry.version(), value.toByteString());
-        } catch (BackendClosedException | RequestRejectedException replacedOrCompacted) {
+        } catch (RuntimeException unreadable) {
+            // The store was replaced or compacted meanwhile. If it is damaged, the state machine will find that out.
             return UNKNOWN;
         }
     }
 
     /** Replaces the additions of this iteration with those that have really entered the log. */
     public void afterAppend(List<Entry> entries, long appliedIndex) {
+        stored.clear();
         long firstNew = entries.isEmpty() ? NO_INDEX : entries.get(0).index();
         while (!pending.isEmpty() && pending.getLast().index() >= firstNew) {
             pending.removeLast();

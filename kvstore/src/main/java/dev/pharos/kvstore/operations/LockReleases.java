@@ -1,5 +1,7 @@
 package dev.pharos.kvstore.operations;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import dev.pharos.raft.model.Entry;
 import dev.pharos.wire.proto.etcdserverpb.Compare;
@@ -7,7 +9,6 @@ import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import dev.pharos.wire.proto.etcdserverpb.TxnRequest;
 import dev.pharos.wire.proto.pharospb.ReleaseRequest;
 import dev.pharos.wire.value.Bytes;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -22,10 +23,10 @@ import java.util.OptionalLong;
  */
 final class LockReleases {
     /** A release only matters until it is applied, so this is enough for 50,000 a second on a slow disk. */
-    private static final int MAX_RELEASES = 512;
+    private static final int MAX_KEYS = 512;
 
     /** The keys by their create revision, the oldest release first. Guarded by {@code this}. */
-    private final Map<Long, List<Bytes>> keysByRevision = new LinkedHashMap<>();
+    private final SetMultimap<Long, Bytes> keysByRevision = LinkedHashMultimap.create();
 
     /** Returns the command that deletes the keys if all of them have the create revision. */
     static InternalRaftRequest.Builder commandOf(ReleaseRequest release) {
@@ -54,14 +55,15 @@ final class LockReleases {
     }
 
     private synchronized void remember(long createRevision, List<Bytes> keys) {
-        keysByRevision.put(createRevision, keys);
-        if (keysByRevision.size() > MAX_RELEASES) {
-            keysByRevision.remove(keysByRevision.keySet().iterator().next());
+        keysByRevision.putAll(createRevision, keys);
+        while (keysByRevision.size() > MAX_KEYS) {
+            Map.Entry<Long, Bytes> oldest = keysByRevision.entries().iterator().next();
+            keysByRevision.remove(oldest.getKey(), oldest.getValue());
         }
     }
 
     synchronized boolean contains(Bytes key, long createRevision) {
-        return keysByRevision.getOrDefault(createRevision, List.of()).contains(key);
+        return keysByRevision.containsEntry(createRevision, key);
     }
 
     /** A lock with a very long name is handed over after the commit. */

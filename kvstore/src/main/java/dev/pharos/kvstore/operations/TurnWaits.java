@@ -2,6 +2,7 @@ package dev.pharos.kvstore.operations;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Comparators;
 import dev.pharos.kvstore.index.IndexCursor;
 import dev.pharos.kvstore.index.IndexEntry;
 import dev.pharos.kvstore.model.ChangeBatch;
@@ -15,6 +16,8 @@ import dev.pharos.raft.model.Entry;
 import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.internal.CompletionCause;
 import dev.pharos.wire.internal.QueueMembership;
+import dev.pharos.wire.internal.budget.FairExecutor;
+import dev.pharos.wire.internal.budget.Tenant;
 import dev.pharos.wire.value.Bytes;
 import dev.pharos.wire.value.KeyRange;
 import java.util.ArrayDeque;
@@ -60,6 +63,9 @@ public final class TurnWaits implements ChangeBatchListener {
 
     private static final int MAX_BYTES_OF_QUICK_SCAN = 64 * 1024;
 
+    /** Each step copies or compares the name of the queue, or a key. With longer ones, all steps run on a worker. */
+    private static final int MAX_BYTES_OF_QUICK_NAME = 4096;
+
     /** One change may wake any number of sleepers, and one release may let any number of readers in. */
     private static final int MAX_QUICK_STEPS = 16;
 
@@ -85,7 +91,26 @@ public final class TurnWaits implements ChangeBatchListener {
         }
     }
 
-    private record LineId(QueueMembership queue, Freshness freshness) {}
+    /**
+     * Users have separate lines, because the slow steps of a line wait behind the other work of one of its contenders.
+     * The order keeps a lookup quick even if a client chooses names with equal hash codes.
+     */
+    private record LineId(QueueMembership queue, Freshness freshness, String user) implements Comparable<LineId> {
+        private static final Comparator<LineId> ORDER = Comparator.comparing(LineId::user)
+                .thenComparing(LineId::freshness)
+                .thenComparing(id -> id.queue().name())
+                .thenComparing(id -> id.queue().parts(), Comparators.lexicographical(Comparator.<Bytes>naturalOrder()));
+
+        @Override
+        public int compareTo(LineId other) {
+            return ORDER.compare(this, other);
+        }
+
+        long bytes() {
+            return queue.name().length()
+                    + queue.parts().stream().mapToLong(Bytes::length).sum();
+        }
+    }
 
     private final Executor fanOut;
     private final LockReleases releases = new LockReleases();
@@ -113,11 +138,13 @@ public final class TurnWaits implements ChangeBatchListener {
      *
      * @param freshness with {@link Freshness#LINEARIZABLE}, a current read shows the key as the oldest, as etcd's lock
      *     service promises. Otherwise older keys may still exist if their holders have released them
-     * @param worker runs what would hold up the apply thread or an event loop
+     * @param workers run what would hold up the member's own threads
      * @return the revision at which the key had its turn; fails with LOCK_SESSION_EXPIRED if the key is deleted
      */
-    public CompletableFuture<Long> await(KvOperations kv, Contender contender, Freshness freshness, Executor worker) {
-        Wait wait = new Wait(kv, contender, freshness, worker);
+    public CompletableFuture<Long> await(
+            KvOperations kv, Contender contender, Freshness freshness, Tenant tenant, FairExecutor workers) {
+        String user = tenant.kind() == Tenant.Kind.USER ? tenant.name() : "";
+        Wait wait = new Wait(kv, contender, new LineId(contender.queue(), freshness, user), workers.of(tenant));
         CompletableFuture<?> unused = wait.turn.whenComplete((revision, failure) -> leave(wait));
         wait.run(wait::resume);
         return wait.turn;
@@ -272,6 +299,12 @@ public final class TurnWaits implements ChangeBatchListener {
         /** Empty unless it sleeps. Guarded by the outer object. */
         List<SubRevision> records = List.of();
 
+        private final boolean isQuick;
+
+        Sleeper(long nameBytes) {
+            this.isQuick = nameBytes <= MAX_BYTES_OF_QUICK_NAME;
+        }
+
         abstract void resume();
 
         abstract void fail(Throwable failure);
@@ -279,8 +312,17 @@ public final class TurnWaits implements ChangeBatchListener {
         /** Returns the executor for a slow step; null if there is nothing left to do. */
         abstract @Nullable Executor worker();
 
-        /** A wait that neither sleeps nor ends would block its lock. */
+        /** Runs a step on this thread if it is quick. */
         void run(Runnable step) {
+            if (isQuick) {
+                runHere(step);
+            } else {
+                onWorker(step);
+            }
+        }
+
+        /** A wait that neither sleeps nor ends would block its lock. */
+        private void runHere(Runnable step) {
             try {
                 step.run();
             } catch (RuntimeException failure) {
@@ -292,7 +334,7 @@ public final class TurnWaits implements ChangeBatchListener {
             try {
                 Executor worker = worker();
                 if (worker != null) {
-                    worker.execute(() -> run(step));
+                    worker.execute(() -> runHere(step));
                 }
             } catch (RejectedExecutionException busyOrStopped) {
                 if (isStopped) {
@@ -317,10 +359,11 @@ public final class TurnWaits implements ChangeBatchListener {
         final long number = lastNumber.incrementAndGet();
         final CompletableFuture<Long> turn = new CompletableFuture<>();
 
-        Wait(KvOperations kv, Contender contender, Freshness freshness, Executor worker) {
+        Wait(KvOperations kv, Contender contender, LineId lineId, Executor worker) {
+            super(lineId.bytes() + contender.key().length());
             this.kv = kv;
             this.contender = contender;
-            this.lineId = new LineId(contender.queue(), freshness);
+            this.lineId = lineId;
             this.worker = worker;
         }
 
@@ -410,6 +453,7 @@ public final class TurnWaits implements ChangeBatchListener {
         private final Deque<IndexEntry> oldestKeys = new ArrayDeque<>();
 
         Line(LineId id, KvOperations kv) {
+            super(id.bytes());
             this.id = id;
             this.kv = kv;
         }
@@ -444,8 +488,7 @@ public final class TurnWaits implements ChangeBatchListener {
 
         private boolean isQuickToScan(ReadView view) {
             KeyRange range = KeyRange.prefix(id.queue().prefix());
-            return view.count(range) <= MAX_KEYS_OF_QUICK_SCAN
-                    && view.pairBytes(range, 0) + range.key().length() <= MAX_BYTES_OF_QUICK_SCAN;
+            return view.count(range) <= MAX_KEYS_OF_QUICK_SCAN && view.pairBytes(range, 0) <= MAX_BYTES_OF_QUICK_SCAN;
         }
 
         private void scan(ReadView view) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +67,17 @@ final class AwaitTurnTest {
                 change(name, queue.get(random.nextBoolean() ? 0 : random.nextInt(queue.size())));
             }
             check();
+        }
+    }
+
+    @Test
+    void a_queue_with_a_long_name_is_served_by_workers() {
+        String name = "n".repeat(5000);
+        Stream.of(1, 2, 3, 4).forEach(number -> enter(name));
+        queue.forEach(key -> await(name, key, 1));
+        while (!queue.isEmpty()) {
+            check();
+            leave(queue.get(0));
         }
     }
 

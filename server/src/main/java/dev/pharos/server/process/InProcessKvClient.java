@@ -40,7 +40,6 @@ import dev.pharos.wire.value.KeyRange;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -55,7 +54,7 @@ final class InProcessKvClient implements LocalKvClient {
     private final TurnWaits turns;
     private final Principal principal;
     private final Account memory;
-    private final Executor worker;
+    private final FairExecutor workers;
 
     /** Creates a client for one call. The call may wait for longer than its token lives, so the user is fixed here. */
     InProcessKvClient(
@@ -66,7 +65,7 @@ final class InProcessKvClient implements LocalKvClient {
             Principal caller,
             Account memory,
             FairExecutor workers) {
-        this.worker = workers.of(memory.tenant());
+        this.workers = workers;
         this.memory = memory;
         this.principal = new Principal(fixUser(caller.caller(), kv.member().auth()), caller.tenant(), caller.origin());
         this.kv = kv;
@@ -129,7 +128,7 @@ final class InProcessKvClient implements LocalKvClient {
 
     @Override
     public CompletableFuture<ResponseHeader> awaitTurn(TurnWaits.Contender contender, Freshness freshness) {
-        CompletableFuture<Long> turn = turns.await(kv, contender, freshness, worker);
+        CompletableFuture<Long> turn = turns.await(kv, contender, freshness, memory.tenant(), workers);
         CompletableFuture<ResponseHeader> authorized = turn.thenApply(revision -> {
             authorizer().require(Access.READ, contender.range());
             return kv.member().header(revision);

@@ -83,10 +83,10 @@ class PermissionMatrixTest {
             Release              | p        | keys: 'app/k' create_revision: 1000000
             Release              |          | keys: 'app/k' keys: 'secret' create_revision: 2
             Add | p        | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t'
-            Add |          | key: 'secret' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t'
-            Add |          | key: 'app/n' addend: 1 receipt_key: 'secret' fence_key: 'app/f' turn_prefix: 'app/t'
-            Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'secret' turn_prefix: 'app/t'
-            Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'sec'
+            Add |          | key: 'other' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'app/t'
+            Add |          | key: 'app/n' addend: 1 receipt_key: 'other' fence_key: 'app/f' turn_prefix: 'app/t'
+            Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'other' turn_prefix: 'app/t'
+            Add |          | key: 'app/n' addend: 1 receipt_key: 'app/r' fence_key: 'app/f' turn_prefix: 'oth'
             Claim                | p        | name: 'app' lease: 3 count: 1
             Claim                |          | name: 'app' lease: 2 count: 1
             Follow               | n r w p  |
