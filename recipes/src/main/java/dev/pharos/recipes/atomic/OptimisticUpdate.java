@@ -21,9 +21,6 @@ final class OptimisticUpdate {
     private static final int MAX_ATTEMPTS = 100;
     private static final Duration MAX_DELAY = Duration.ofMillis(100);
 
-    /** About a second, so that additions wait for the turns of others instead of all lining up behind them. */
-    private static final int MAX_ADDITIONS = 25;
-
     private final OptimisticKey key;
     private final UnaryOperator<Optional<Bytes>> transform;
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
@@ -49,12 +46,13 @@ final class OptimisticUpdate {
      * The change is then only applied to the old value for the sake of its results.
      */
     CompletableFuture<Void> add(long addend) {
-        return key.readCached().thenCompose(known -> add(addend, known, 1));
+        return key.readCached().thenCompose(known -> add(addend, known));
     }
 
-    private CompletableFuture<Void> add(long addend, ReadValue known, int attempt) {
-        if (attempt > MAX_ADDITIONS || !key.client().hasOwnCalls() || !OptimisticKey.canAddTo(known)) {
-            backoff.reset();
+    private CompletableFuture<Void> add(long addend, ReadValue known) {
+        if (attempts == FairTurn.ATTEMPTS_WITHOUT_TURN
+                || !key.client().hasOwnCalls()
+                || !OptimisticKey.canAddTo(known)) {
             return start();
         }
         return key.add(addend, known)
@@ -62,9 +60,10 @@ final class OptimisticUpdate {
                     if (failure != null) {
                         return isRefusal(failure) ? start() : CompletableFuture.<Void>failedFuture(failure);
                     } else if (sum.isEmpty()) {
+                        attempts++;
                         return backoff.next()
                                 .thenCompose(elapsed -> key.read())
-                                .thenCompose(current -> add(addend, current, attempt + 1));
+                                .thenCompose(current -> add(addend, current));
                     }
                     Optional<Bytes> unused =
                             transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));

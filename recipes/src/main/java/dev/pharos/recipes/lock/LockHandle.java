@@ -125,7 +125,8 @@ public final class LockHandle implements AutoCloseable {
 
     /**
      * Commits a transaction if the lock is still held, and releases the lock in the same write. That saves one of the
-     * three writes of a typical critical section. The handle is closed afterwards, also if this method throws.
+     * three writes of a typical critical section. The handle is closed afterwards, also if this method throws. Don't use it on
+     * the handle of a {@link ReentrantDistributedLock}, which only {@code unlock} may release.
      *
      * @return the result of the transaction, whichever of its branches was executed
      * @throws LockLostException if the lock isn't held any more; nothing was written then

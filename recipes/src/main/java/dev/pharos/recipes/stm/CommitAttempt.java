@@ -8,10 +8,12 @@ import dev.pharos.client.kv.GetResult;
 import dev.pharos.client.kv.Operation;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.client.kv.TxnResult;
+import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.internal.contention.FairTurn;
 import dev.pharos.recipes.internal.retry.RetryingCommitter;
 import dev.pharos.recipes.stm.Transaction.PendingWrite;
+import dev.pharos.wire.error.EtcdError;
 import dev.pharos.wire.value.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,9 +29,6 @@ import java.util.concurrent.CompletableFuture;
  * function.
  */
 final class CommitAttempt {
-    /** What servers accept by default. A transaction that has no room for the conditions of the turns ignores them. */
-    private static final int MAX_CONDITIONS = 128;
-
     private final RetryingCommitter committer;
     private final IsolationLevel isolation;
     private final List<Compare> guards;
@@ -64,12 +63,23 @@ final class CommitAttempt {
         if (!guards.isEmpty()) {
             txn = txn.otherwise(Txn.when(guards.toArray(Compare[]::new)));
         }
-        // Only these transactions need the permission for the prefix that the turns share with the receipts.
-        if (isAppliedOnce() && conditions.length + writes.size() < MAX_CONDITIONS) {
-            txn = txn.and(turn.conditions(writes.keySet()));
-        }
-        TxnResult result = Futures.await(send(txn));
+        TxnResult result = commit(txn, turn);
         return result.succeeded() ? Optional.empty() : Optional.of(conflict(checked, result));
+    }
+
+    private TxnResult commit(Txn txn, FairTurn turn) {
+        // Only these transactions need the permission for the prefix that the turns share with the receipts.
+        if (isAppliedOnce()) {
+            try {
+                return Futures.await(send(txn.and(turn.conditions(writes.keySet()))));
+            } catch (CallFailedException failure) {
+                // A transaction that has no room for more conditions ignores the turns of others.
+                if (!failure.is(EtcdError.TOO_MANY_OPERATIONS)) {
+                    throw failure;
+                }
+            }
+        }
+        return Futures.await(send(txn));
     }
 
     /** Returns the keys that the function has read or written. */
@@ -150,7 +160,6 @@ final class CommitAttempt {
                 now.put(key, response);
             }
         }
-        // If no key was written, another transaction has its turn.
-        return new WriteConflict(written.isEmpty() ? List.copyOf(writes.keySet()) : written, now);
+        return new WriteConflict(written, now);
     }
 }

@@ -74,7 +74,7 @@ public final class Stm {
         return new Stm(client, level, maxAttempts, guards);
     }
 
-    /** The maximum number of attempts; 100 by default. */
+    /** The maximum number of attempts that fail because of a conflict; 100 by default. */
     public Stm withMaxAttempts(int max) {
         if (max < 1) {
             throw new IllegalArgumentException("the number of attempts must be at least 1, not " + max);
@@ -92,7 +92,7 @@ public final class Stm {
      * is written.
      *
      * @return the result of the last run
-     * @throws WriteConflictException if clients that ignore turns wrote in between at every attempt
+     * @throws WriteConflictException if other clients wrote in between at every attempt
      * @throws GuardFailedException if a guard condition doesn't hold
      */
     public <R extends @Nullable Object> R run(Function<Transaction, R> function) {
@@ -129,6 +129,7 @@ public final class Stm {
         RetryingCommitter committer = new RetryingCommitter(client);
         RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
         Map<Bytes, GetResult> prefetched = Map.of();
+        int losses = 0;
         for (int attempt = 1; ; attempt++) {
             Transaction transaction = new Transaction(new ReadSet(committer, isolation, prefetched));
             R result = function.apply(transaction);
@@ -140,8 +141,10 @@ public final class Stm {
             if (conflict.isEmpty()) {
                 return result;
             }
-            if (attempt == maxAttempts) {
-                throw new WriteConflictException(conflict.get().written(), attempt);
+            // If no key was written, another transaction has its turn, and this one will soon line up behind it.
+            boolean isWaiting = conflict.get().written().isEmpty() && attempt <= FairTurn.ATTEMPTS_WITHOUT_TURN;
+            if (!isWaiting && ++losses == maxAttempts) {
+                throw new WriteConflictException(conflict.get().written(), losses);
             }
             boolean needsTurn = attempt >= FairTurn.ATTEMPTS_WITHOUT_TURN;
             CompletableFuture<Void> delay = backoff.next();

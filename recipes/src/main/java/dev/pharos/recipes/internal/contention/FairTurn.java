@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives an optimistic update that keeps losing its turn (ADR 44). One step is under way at a time.
  *
- * <p>Each key has a queue of turns, which is normally empty. Every optimistic write has the {@linkplain #conditions condition} that the
+ * <p>Each key has a queue of turns, which is normally empty. A write of these recipes has the {@linkplain #conditions condition} that the
  * queue is empty. An update that has lost several times enters the queues of its keys, so all others fail from then on,
  * and line up behind it.
  *
@@ -30,8 +30,11 @@ import org.jspecify.annotations.Nullable;
 // Nothing waits for the end of the session.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class FairTurn {
-    /** A turn costs four writes, so an update first tries without one. */
-    public static final int ATTEMPTS_WITHOUT_TURN = 5;
+    /**
+     * A turn costs four writes, and makes others fail. With their delays, these attempts take about a tenth of a second.
+     * That is long enough for a queue of turns to empty, so that not every update ends up in it.
+     */
+    public static final int ATTEMPTS_WITHOUT_TURN = 10;
 
     /** How long a program that dies during its turn holds up the others. */
     private static final Duration TTL = Duration.ofSeconds(5);
@@ -83,14 +86,15 @@ public final class FairTurn {
         Session own = session == null ? Session.openRecovering(client, TTL) : session;
         session = own;
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-        CompletableFuture<Void> taken = leaveQueues();
+        // If the user may have no more leases, the update goes on without a turn.
+        CompletableFuture<?> taken = leaveQueues().thenCompose(left -> own.tryLeaseAsync());
         for (String queue : queues) {
             taken = taken.thenCompose(earlier -> ContenderQueue.of(own, queue)
                     .enter("")
                     .orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .thenAccept(positions::add));
         }
-        return client.dispatcher().dispatch(taken.exceptionally(withoutTurn -> null));
+        return client.dispatcher().dispatch(taken.<Void>handle((done, withoutTurn) -> null));
     }
 
     /** Ends the turn, if there is one. Never fails. */
