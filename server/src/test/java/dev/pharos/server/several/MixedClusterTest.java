@@ -2,11 +2,19 @@ package dev.pharos.server.several;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.pharos.server.blackbox.MemoryFolder;
 import dev.pharos.server.several.ClusterProcessMember.Program;
 import dev.pharos.testkit.etcd.EtcdProcess;
+import dev.pharos.wire.proto.pharospb.AddRequest;
+import dev.pharos.wire.proto.pharospb.AddResponse;
+import dev.pharos.wire.proto.pharospb.CountersGrpc;
+import dev.pharos.wire.proto.pharospb.ReleaseRequest;
+import dev.pharos.wire.proto.pharospb.TurnsGrpc;
+import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +79,34 @@ class MixedClusterTest {
         cluster.assertEqual();
     }
 
+    /** The log entries of these calls have fields that etcd does not know. */
+    private void assertEtcdAppliesOwnCalls(ClusterProcessMember ours, ClusterProcessMember etcd) {
+        ManagedChannel channel = ours.connection().channel();
+        AddRequest addition = AddRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("counter"))
+                .setAddend(7)
+                .setReceiptKey(ByteString.copyFromUtf8("receipt"))
+                .setFenceKey(ByteString.copyFromUtf8("fence"))
+                .setTurnPrefix(ByteString.copyFromUtf8("turn/"))
+                .build();
+        long sum = Await.until(
+                        "an addition",
+                        () -> CountersGrpc.newBlockingStub(channel).add(addition),
+                        AddResponse::getApplied)
+                .getSum();
+        assertThat(Await.answer("the sum", () -> etcd.get("counter"))).isEqualTo(Long.toString(sum));
+
+        Await.until("a release", () -> {
+            String key = "lock/" + UUID.randomUUID();
+            ReleaseRequest release = ReleaseRequest.newBuilder()
+                    .addKeys(ByteString.copyFromUtf8(key))
+                    .setCreateRevision(ours.put(key, ""))
+                    .build();
+            return TurnsGrpc.newBlockingStub(channel).release(release).getDeleted();
+        });
+        cluster.assertEqual();
+    }
+
     @Test
     void ours_joins_an_etcd_takes_the_lead_and_goes_on_alone_while_a_client_writes() {
         ClusterProcessMember etcd = etcd();
@@ -103,6 +139,7 @@ class MixedClusterTest {
             assertSharedWork();
             for (ClusterProcessMember next : cluster.members()) {
                 cluster.moveLeader(next);
+                assertEtcdAppliesOwnCalls(first, third);
                 writer.awaitMore(20);
             }
             ClusterProcessMember other = cluster.join(first, etcd());
