@@ -124,13 +124,16 @@ final class FrontSecurityTest {
                         orders.get("health/service/classified"),
                         orders.send("PUT", REGISTER, "{'Name':'classified'}"),
                         orders.send("PUT", "agent/service/deregister/theirs", ""),
-                        orders.send("PUT", "agent/check/pass/service:theirs", ""),
                         orders.send("PUT", "agent/maintenance?enable=true", ""),
                         EUREKA.as("orders:secret").get("apps/CLASSIFIED"),
                         EUREKA.as("orders:secret").send("PUT", "apps/CLASSIFIED/a/status?value=OUT_OF_SERVICE", ""),
                         EUREKA.as("app:secret").send("DELETE", "apps/ORDERS/e", "")))
                 .allSatisfy(
                         answer -> assertThat(answer.status()).as(answer.body()).isEqualTo(403));
+        assertThat(orders.send("PUT", "agent/check/pass/service:theirs", "").body())
+                .contains("does not have associated TTL");
+        assertThat(CONSUL.as("root:secret").get("health/state/critical").at("ServiceID"))
+                .contains("theirs");
     }
 
     @Test
