@@ -182,8 +182,8 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. The future completes
-     * on the network thread, with whether all keys existed.
+     * Deletes the keys of a lock's holder, and lets the next holder begin before that is committed. The future
+     * completes on the network thread, with whether all keys existed.
      *
      * @hidden
      */

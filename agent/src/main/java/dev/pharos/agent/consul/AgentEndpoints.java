@@ -155,7 +155,9 @@ final class AgentEndpoints {
         return isEnabled ? local.addCheck(entry, CheckDefinition.fixed(check)) : local.removeCheck(entry, check.id());
     }
 
-    /** Spring registers again when it gets this status and these words, so the checks of other users count as absent. */
+    /**
+     * Spring registers again when it gets this status and these words, so the checks of other users count as absent.
+     */
     private CompletableFuture<?> report(ConsulRequest call, Health health, String output) {
         String id = call.argument();
         List<Entry> candidates = local.withCheck(id).stream()

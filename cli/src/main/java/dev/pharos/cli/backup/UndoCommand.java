@@ -235,8 +235,8 @@ public final class UndoCommand {
     }
 
     /**
-     * Reads a state from the cluster or the backup. A number after {@code --revision} is one of this cluster, so the backup
-     * only replaces its compacted history. A moment after {@code --to} is one of the backup, if there is one.
+     * Reads a state from the cluster or the backup. A number after {@code --revision} is one of this cluster, so the
+     * backup only replaces its compacted history. A moment after {@code --to} is one of the backup, if there is one.
      */
     private State read(Moment moment) throws IOException, InterruptedException {
         Optional<String> backup = command.arguments().optionalString("from");

@@ -118,8 +118,9 @@ public final class CatalogBudget {
     }
 
     /**
-     * The catalog keeps the stored pair and the decoded record, whose name and ID repeat the key. Unlike {@code JsonSize},
-     * this estimates the record and not a tree of JSON values, which would halve the number of instances that fit.
+     * The catalog keeps the stored pair and the decoded record, whose name and ID repeat the key. Unlike
+     * {@code JsonSize}, this estimates the record and not a tree of JSON values, which would halve the number of
+     * instances that fit.
      */
     private static long sizeOf(KeyValue pair) {
         Bytes json = pair.value();

@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Finds the commands that have one of Pharos's own fields, without decoding the others. Only members write the outermost
- * fields of a command, so no request of a client can forge such a mark.
+ * Finds the commands that have one of Pharos's own fields, without decoding the others. Only members write the
+ * outermost fields of a command, so no request of a client can forge such a mark.
  */
 final class MarkedCommands {
     /** Bounds what the members remember of such commands, and the time that they take on the raft loop. */

@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
  * scans again only when all of them are gone. The cost of a hand-over is thus independent of the number of contenders.
  *
  * <p>A sleeper knows a key by the position of its newest record, which the next event of the key names as its
- * {@linkplain Event#previous previous} one. The thread that sees the event or the release hands the lock over itself, as
- * far as that is quick, and leaves the rest to the workers of the contenders' tenants.
+ * {@linkplain Event#previous previous} one. The thread that sees the event or the release hands the lock over itself,
+ * as far as that is quick, and leaves the rest to the workers of the contenders' tenants.
  */
 public final class TurnWaits implements ChangeBatchListener {
     /** A scan may copy each key. A longer one runs on a worker. */

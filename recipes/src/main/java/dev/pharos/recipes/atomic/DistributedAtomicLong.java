@@ -18,8 +18,8 @@ import java.util.function.LongConsumer;
  * <p><b>Guarantee.</b> Each change is applied exactly once, even if servers fail or a response is lost, and no two
  * calls of {@link #increment} return the same number.
  *
- * <p><b>Limits.</b> As for {@link DistributedAtomicValue}. With members of Pharos, the additions of all programs share the
- * syncs of the disk. With etcd, programs that count all the time take turns. Threads that share one object combine
+ * <p><b>Limits.</b> As for {@link DistributedAtomicValue}. With members of Pharos, the additions of all programs share
+ * the syncs of the disk. With etcd, programs that count all the time take turns. Threads that share one object combine
  * their changes into one write in either case.
  *
  * <p>The key holds the number in decimal digits. Thread-safe.

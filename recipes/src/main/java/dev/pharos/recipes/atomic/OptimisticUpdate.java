@@ -42,8 +42,8 @@ final class OptimisticUpdate {
     }
 
     /**
-     * Like {@link #start}, for a change that adds a number to a counter. A member of Pharos does that without conflicts.
-     * The change is then only applied to the old value for the sake of its results.
+     * Like {@link #start}, for a change that adds a number to a counter. A member of Pharos does that without
+     * conflicts. The change is then only applied to the old value for the sake of its results.
      */
     CompletableFuture<Void> add(long addend) {
         return key.readCached().thenCompose(known -> add(addend, known));

@@ -125,8 +125,8 @@ public final class LockHandle implements AutoCloseable {
 
     /**
      * Commits a transaction if the lock is still held, and releases the lock in the same write. That saves one of the
-     * three writes of a typical critical section. The handle is closed afterwards, also if this method throws. Don't use it on
-     * the handle of a {@link ReentrantDistributedLock}, which only {@code unlock} may release.
+     * three writes of a typical critical section. The handle is closed afterwards, also if this method throws. Don't
+     * use it on the handle of a {@link ReentrantDistributedLock}, which only {@code unlock} may release.
      *
      * @return the result of the transaction, whichever of its branches was executed
      * @throws LockLostException if the lock isn't held any more; nothing was written then
@@ -139,7 +139,9 @@ public final class LockHandle implements AutoCloseable {
         }
     }
 
-    /** Asynchronous variant of {@link #commitAndRelease}. Cancelling the future stops neither the write nor the release. */
+    /**
+     * Asynchronous variant of {@link #commitAndRelease}. Cancelling the future stops neither the write nor the release.
+     */
     public CompletableFuture<TxnResult> commitAndReleaseAsync(Txn txn) {
         CompletableFuture<TxnResult> written = send(() -> startLastWrite(txn)).thenApply(this::unwrapLast);
         return written.handle((result, failure) -> closeAsync())

@@ -178,7 +178,9 @@ final class ContenderKeys implements SessionListener {
         return release(this::delete);
     }
 
-    /** Like {@link #release()}, but a member of Pharos lets the next contender begin before the deletion is committed. */
+    /**
+     * Like {@link #release()}, but a member of Pharos lets the next contender begin before the deletion is committed.
+     */
     CompletableFuture<Void> releaseEarly(long createRevision) {
         return release(() -> client().hasOwnCalls() ? announceAndDelete(createRevision) : delete());
     }
@@ -227,7 +229,7 @@ final class ContenderKeys implements SessionListener {
                                 .thenApply(all -> all.results().stream().anyMatch(ContenderKeys::hasDeleted)));
     }
 
-    /** An older member does not know the call, and none deletes only some of the keys. The ordinary deletion then follows. */
+    /** The ordinary deletion follows if an older member does not know the call, or if one of the keys is missing. */
     private CompletableFuture<Boolean> announceAndDelete(long createRevision) {
         return client().release(keys, createRevision)
                 .exceptionallyCompose(

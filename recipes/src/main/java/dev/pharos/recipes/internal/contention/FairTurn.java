@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives an optimistic update that keeps losing its turn (ADR 44). One step is under way at a time.
  *
- * <p>Each key has a queue of turns, which is normally empty. A write of these recipes has the {@linkplain #conditions condition} that the
- * queue is empty. An update that has lost several times enters the queues of its keys, so all others fail from then on,
- * and line up behind it.
+ * <p>Each key has a queue of turns, which is normally empty. A write of these recipes has the
+ * {@linkplain #conditions condition} that the queue is empty. An update that has lost several times enters the queues
+ * of its keys, so all others fail from then on, and line up behind it.
  *
  * <p>A turn only decides who wins. The update keeps its own conditions, so it stays correct if the turn is lost, cannot
  * be taken, or is ignored by another client.
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class FairTurn {
     /**
-     * A turn costs four writes, and makes others fail. With their delays, these attempts take about a tenth of a second.
-     * That is long enough for a queue of turns to empty, so that not every update ends up in it.
+     * A turn costs four writes, and makes others fail. With their delays, these attempts take about a tenth of a
+     * second. That is long enough for a queue of turns to empty, so that not every update ends up in it.
      */
     public static final int ATTEMPTS_WITHOUT_TURN = 10;
 
@@ -76,7 +76,10 @@ public final class FairTurn {
                 .toArray(Compare[]::new);
     }
 
-    /** Waits for the turn of these keys, in addition to earlier ones, unless the update still has it. Never fails, and completes on a callback thread. */
+    /**
+     * Waits for the turn of these keys, in addition to earlier ones, unless the update still has it. Never fails, and
+     * completes on a callback thread.
+     */
     public CompletableFuture<Void> take(Collection<Bytes> keys) {
         boolean isLost =
                 positions.stream().anyMatch(position -> position.remaining().isZero());

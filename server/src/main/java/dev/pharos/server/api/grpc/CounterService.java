@@ -11,7 +11,9 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.stream.Stream;
 
-/** The service {@code pharospb.Counters}. Each addition is a transaction of the caller, with its permissions and quotas. */
+/**
+ * The service {@code pharospb.Counters}. Each addition is a transaction of the caller, with its permissions and quotas.
+ */
 public final class CounterService extends CountersGrpc.CountersImplBase {
     /** The command contains the key four times, and must stay short enough for the leader to fill it in. */
     private static final int MAX_REQUEST_BYTES = 400;

@@ -24,7 +24,9 @@ public final class TerminalText {
         return CONTROL_IN_LINES.matcher(text).replaceAll("?");
     }
 
-    /** Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to add one. */
+    /**
+     * Quotes a word for a POSIX shell if necessary. Operators paste commands, so a name must not be able to add one.
+     */
     public static String shellWord(String word) {
         return word.matches("[\\w./:@][\\w./:@,=+-]*") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
