@@ -198,8 +198,7 @@ public final class KvServer implements AutoCloseable {
         Bootstrap bootstrap = initial.resumed(store.replicatedState().cluster().state(), options, sources);
         // Long reads keep the backend open, so they end before it closes.
         resources.register(pools.readerThreads()::shutdownNow);
-        this.observers = StoreObservers.of(
-                store, new WaitingCalls(resources.register(startWatchHub()), pools.timer()), metrics, options);
+        this.observers = StoreObservers.of(store, startWaitingCalls(), metrics, options);
         // Registered before the Raft node, so that it closes after it: calls in progress still get their answers.
         ResourceCloser clientResources = resources.register(new ResourceCloser());
 
@@ -281,6 +280,10 @@ public final class KvServer implements AutoCloseable {
         StoreLocation location = new StoreLocation(dataDir, componentOptions.backend(), componentOptions.store());
         return ActiveStore.open(
                 location, leases, headerFactory, new StoreCallbacks(onFailure, new SnapshotInstallLog(log)));
+    }
+
+    private WaitingCalls startWaitingCalls() {
+        return new WaitingCalls(resources.register(startWatchHub()), pools.timer());
     }
 
     private WatchHub startWatchHub() {
