@@ -60,7 +60,11 @@ public record TlsOptions(
         toClientTls().loadForGrpc();
     }
 
-    /** @hidden */
+    /**
+     * Returns these options in the form that all programs of Pharos share.
+     *
+     * @hidden
+     */
     @Internal
     public ClientTls toClientTls() {
         return new ClientTls(caCertificates, certificate, key, verification == Verification.CHECKED, serverName);
