@@ -225,8 +225,8 @@ final class BackupRestoreTest {
 
     private Process startBackup(String place, Map<String, String> environment) throws IOException {
         List<String> command = TestJvm.command(PharosMain.class.getName(), "-Djava.io.tmpdir=" + folder);
-        command.addAll(
-                List.of("backup", "--to", place, "--endpoints", cluster.member(1).endpoint()));
+        command.addAll(List.of(
+                "backup", "--to", place, "--endpoints", cluster.member(1).endpoint()));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectError(folder.resolve("log").toFile());
         builder.environment().keySet().removeIf(name -> name.matches("(ETCDCTL|AWS)_.*"));

@@ -10,6 +10,7 @@ import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -26,6 +27,7 @@ final class OptimisticUpdate {
     private final RetryBackoff backoff = new RetryBackoff(MAX_DELAY);
     private final FairTurn turn;
     private int attempts;
+    private boolean isAdditionRefused;
 
     OptimisticUpdate(OptimisticKey key, UnaryOperator<Optional<Bytes>> transform) {
         this.key = key;
@@ -36,8 +38,8 @@ final class OptimisticUpdate {
     /** Fails with {@link WriteConflictException} if clients that ignore turns were faster at every attempt. */
     CompletableFuture<Void> start() {
         CompletableFuture<Void> updated = key.readCached().thenCompose(this::attempt);
-        return updated.handle((done, failure) -> turn.end())
-                .thenCompose(ended -> ended)
+        return updated.exceptionally(reportedBelow -> null)
+                .thenCompose(done -> turn.end())
                 .thenCompose(ended -> updated);
     }
 
@@ -55,28 +57,26 @@ final class OptimisticUpdate {
                 || !OptimisticKey.canAddTo(known)) {
             return start();
         }
-        return key.add(addend, known)
-                .handle((sum, failure) -> {
-                    if (failure != null) {
-                        return isRefusal(failure) ? start() : CompletableFuture.<Void>failedFuture(failure);
-                    } else if (sum.isEmpty()) {
-                        attempts++;
-                        return backoff.next()
-                                .thenCompose(elapsed -> key.read())
-                                .thenCompose(current -> add(addend, current));
-                    }
-                    Optional<Bytes> unused =
-                            transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
-                    return done();
-                })
-                .thenCompose(next -> next);
+        return key.add(addend, known).exceptionallyCompose(this::noteRefusal).thenCompose(sum -> {
+            if (sum.isPresent()) {
+                Optional<Bytes> unused = transform.apply(Optional.of(OptimisticKey.encode(sum.getAsLong() - addend)));
+                return done();
+            } else if (isAdditionRefused) {
+                return start();
+            }
+            attempts++;
+            return backoff.next().thenCompose(elapsed -> key.read()).thenCompose(current -> add(addend, current));
+        });
     }
 
     /** An older member does not know the call, and none accepts a very long key. */
-    private static boolean isRefusal(Throwable failure) {
-        return CompletionCause.of(failure) instanceof CallFailedException call
+    private CompletableFuture<OptionalLong> noteRefusal(Throwable failure) {
+        isAdditionRefused = CompletionCause.of(failure) instanceof CallFailedException call
                 && call.outcome() == CallFailedException.Outcome.NOT_APPLIED
                 && call.isRefusal();
+        return isAdditionRefused
+                ? CompletableFuture.completedFuture(OptionalLong.empty())
+                : CompletableFuture.failedFuture(failure);
     }
 
     private CompletableFuture<Void> attempt(ReadValue old) {

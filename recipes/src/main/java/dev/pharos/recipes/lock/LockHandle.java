@@ -48,7 +48,11 @@ public final class LockHandle implements AutoCloseable {
 
     /** Releases the position. The future may complete on the network thread. */
     interface Release {
-        /** @param mayHandOverEarly whether no guarded write can be applied any more, although the keys still exist */
+        /**
+         * Starts the release.
+         *
+         * @param mayHandOverEarly whether no guarded write can be applied any more, although the keys still exist
+         */
         CompletableFuture<Void> start(boolean mayHandOverEarly);
     }
 
@@ -144,8 +148,9 @@ public final class LockHandle implements AutoCloseable {
      */
     public CompletableFuture<TxnResult> commitAndReleaseAsync(Txn txn) {
         CompletableFuture<TxnResult> written = send(() -> startLastWrite(txn)).thenApply(this::unwrapLast);
-        return written.handle((result, failure) -> closeAsync())
-                .thenCompose(closed -> closed.handle((done, failure) -> done))
+        return written.exceptionally(reportedBelow -> null)
+                .thenCompose(result -> closeAsync())
+                .exceptionally(asInClose -> null)
                 .thenCompose(closed -> written);
     }
 
