@@ -91,7 +91,6 @@ import dev.pharos.server.process.telemetry.OverdraftReporter;
 import dev.pharos.server.process.telemetry.PeerEventReporter;
 import dev.pharos.server.process.telemetry.RejectedConnectionLog;
 import dev.pharos.server.process.telemetry.SnapshotInstallLog;
-import dev.pharos.server.process.warmup.WarmUp;
 import dev.pharos.server.security.Authenticator;
 import dev.pharos.wire.proto.etcdserverpb.InternalRaftRequest;
 import java.time.Duration;
@@ -149,27 +148,16 @@ public final class KvServer implements AutoCloseable {
      */
     public static KvServer start(ServerOptions options, ServerLog log, Consumer<Throwable> onFailure)
             throws InterruptedException {
-        return start(options, log, onFailure, WarmUp.disabled());
-    }
-
-    /** Starts a member like {@link #start(ServerOptions, ServerLog, Consumer)}, and serves only after the warm-up. */
-    static KvServer start(ServerOptions options, ServerLog log, Consumer<Throwable> onFailure, WarmUp warmUp)
-            throws InterruptedException {
         ResourceCloser resources = new ResourceCloser();
         try {
-            return new KvServer(options, log, onFailure, warmUp, resources);
+            return new KvServer(options, log, onFailure, resources);
         } catch (RuntimeException | InterruptedException | Error failure) {
             resources.close();
             throw failure;
         }
     }
 
-    private KvServer(
-            ServerOptions options,
-            ServerLog log,
-            Consumer<Throwable> onFailure,
-            WarmUp warmUp,
-            ResourceCloser resources)
+    private KvServer(ServerOptions options, ServerLog log, Consumer<Throwable> onFailure, ResourceCloser resources)
             throws InterruptedException {
         this.options = options;
         this.componentOptions = ComponentOptions.of(options);
@@ -224,7 +212,6 @@ public final class KvServer implements AutoCloseable {
         joinCluster(peerClient, membership);
         followAuthentication();
         startBackgroundTasks(apis, console, membership, peerHashes);
-        warmUp.await();
         leaseWait.await(log);
         openClientEndpoints(apis, network, console, health, clientResources);
         startLeaseExpiry(leadership);

@@ -8,9 +8,6 @@ import dev.pharos.server.config.ServerOptions;
 import dev.pharos.server.config.ServerStartException;
 import dev.pharos.server.observation.log.ServerLog;
 import dev.pharos.server.process.ServiceNotifier;
-import dev.pharos.server.process.WarmUpEndpoint;
-import dev.pharos.server.process.warmup.WarmUp;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +15,6 @@ import java.util.concurrent.CountDownLatch;
 /** Runs one member for the lifetime of the process, until a signal or a fatal failure ends it. */
 final class ServerProcess {
     private static final int EXIT_FAILURE = 1;
-    private static final Duration MAX_WARM_UP = Duration.ofMillis(800);
 
     private final ServerOptions options;
     private final Map<String, String> environment;
@@ -38,8 +34,7 @@ final class ServerProcess {
             activateFailpoints();
             new PreflightCheck(options, log).run();
             ServiceNotifier notifier = ServiceNotifier.from(environment, log);
-            KvServer server =
-                    KvServer.start(options, log, this::onFailure, WarmUp.start(WarmUpEndpoint::open, MAX_WARM_UP));
+            KvServer server = KvServer.start(options, log, this::onFailure);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(server, notifier), "shutdown"));
             notifier.ready();
             onReady.run();

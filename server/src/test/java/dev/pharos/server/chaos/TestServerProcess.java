@@ -100,7 +100,7 @@ public final class TestServerProcess implements MemberProcess {
         }
     }
 
-    /** Deletes the files of a process that was killed during its warm-up. */
+    /** Deletes the files of an earlier process that was killed. */
     private static void empty(Path scratch) throws IOException {
         DurableDirectories.remove(scratch);
         Files.createDirectories(scratch);

@@ -5,9 +5,6 @@ import io.grpc.Metadata;
 /** Limits the memory for responses that are built completely before they are sent as JSON. Thread-safe. */
 @FunctionalInterface
 public interface ResponseMemoryLimiter {
-    /** No limit, for services with short responses. */
-    ResponseMemoryLimiter UNLIMITED = (headers, bytes) -> () -> {};
-
     /**
      * Reserves memory before a response is built.
      *

@@ -67,7 +67,7 @@ class JsonGatewayTest {
         HttpRouter router = HttpRouter.forClients(
                 new HttpRouter.Monitoring(member, member, out -> {}, FairExecutor.direct()),
                 Optional.of(new JsonGateway(
-                        channel, FakeServer.MAX_MESSAGE_BYTES, Integer.MAX_VALUE, ResponseMemoryLimiter.UNLIMITED)),
+                        channel, FakeServer.MAX_MESSAGE_BYTES, Integer.MAX_VALUE, (headers, bytes) -> () -> {})),
                 new HttpAccessPolicy(Set.of("*"), Set.of(), Set.of("*"), session -> false));
         server = new TestHttpServer(
                 ListenerProtocols.both(services.grpc(), router.pipeline(new ReceiveBudget(64 << 20))));
