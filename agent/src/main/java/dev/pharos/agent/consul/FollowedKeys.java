@@ -7,7 +7,6 @@ import dev.pharos.agent.front.GuardedView;
 import dev.pharos.agent.front.User;
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.kv.AsyncKv;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Txn;
@@ -346,12 +345,13 @@ final class FollowedKeys {
                         .watchAsync(
                                 WatchOptions.range(selection.keys())
                                         .fromRevision(latest().revision() + 1)
-                                        .failOnCompaction(),
+                                        .failOnCompaction()
+                                        .withMaxRevisionBytes(AgentMemoryPlan.MAX_KEY_READ_BYTES),
                                 new Changes());
             }
         }
 
-        private final class Changes implements WatchListener, ReloadingListener {
+        private final class Changes implements WatchListener {
             @Override
             public void onEvents(WatchBatch batch) {
                 loop.execute(Follower.this::refresh);

@@ -3,7 +3,6 @@ package dev.pharos.agent.link;
 import static java.util.Objects.requireNonNull;
 
 import dev.pharos.agent.link.SiteCopy.Change;
-import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.model.KeyValue;
@@ -173,7 +172,7 @@ final class LinkSession {
             } else if (item instanceof SourceFeed.Ended ended) {
                 copy.flush();
                 hasSkippedRevision = ended.failure()
-                        .filter(ReloadingListener::isRevisionTooLarge)
+                        .filter(reason -> reason instanceof CallFailedException call && call.isRevisionTooLarge())
                         .isPresent();
                 if (hasSkippedRevision) {
                     return true;

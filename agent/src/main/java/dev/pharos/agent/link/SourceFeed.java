@@ -2,7 +2,6 @@ package dev.pharos.agent.link;
 
 import dev.pharos.agent.memory.AgentMemoryPlan;
 import dev.pharos.client.Client;
-import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.model.CallFailedException;
 import dev.pharos.client.watch.WatchBatch;
 import dev.pharos.client.watch.WatchEvent;
@@ -26,7 +25,7 @@ import java.util.concurrent.TimeoutException;
  */
 // The ignored futures are the last stages of their chains.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class SourceFeed implements WatchListener, ReloadingListener, AutoCloseable {
+final class SourceFeed implements WatchListener, AutoCloseable {
     private static final int MAX_BYTES = AgentMemoryPlan.LINK_FEED_BYTES;
     private static final int MAX_READS_BEFORE_OPEN = 15;
     private static final int MAX_INTERVALS_BEHIND = 3;
@@ -59,7 +58,11 @@ final class SourceFeed implements WatchListener, ReloadingListener, AutoCloseabl
     SourceFeed(Client source, String prefix, long afterRevision, Duration interval) {
         this.interval = interval;
         this.watcher = source.watch(
-                WatchOptions.prefix(prefix).fromRevision(afterRevision + 1).failOnCompaction(), this);
+                WatchOptions.prefix(prefix)
+                        .fromRevision(afterRevision + 1)
+                        .failOnCompaction()
+                        .withMaxRevisionBytes(MAX_BYTES),
+                this);
         watcher.whenCreated(() -> items.add(new Opened()));
     }
 

@@ -43,7 +43,7 @@ public final class AgentMemoryPlan implements AutoCloseable {
     /** The last results of Consul's queries for keys. */
     public static final long FOLLOWED_KEY_BYTES = HEAP / 16;
 
-    /** The keys of one answer. Eight such reads may run at a time. */
+    /** The keys of one answer, or the events of one revision of them. Eight such reads may run at a time. */
     public static final int MAX_KEY_READ_BYTES = (int) Math.min(64 * MIB, HEAP / 128);
 
     /** The recent events of all shared watches, for clients that are slightly behind. */

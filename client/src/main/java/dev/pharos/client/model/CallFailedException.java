@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public sealed class CallFailedException extends RuntimeException permits CallOutcomeUnknownException {
     private static final long serialVersionUID = 1;
     private static final String CLOSED = "the client is closed";
+    private static final String REVISION_TOO_LARGE = "its events are too large for one batch";
 
     /** Whether a failed call may have changed the store. */
     public enum Outcome {
@@ -75,6 +76,12 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
         return of(Status.CANCELLED.withDescription(CLOSED), outcome);
     }
 
+    /** Creates the exception of a watch that does not collect the events of a revision, because of their size. */
+    public static CallFailedException revisionTooLarge(long revision) {
+        return of(Status.RESOURCE_EXHAUSTED.withDescription(REVISION_TOO_LARGE), Outcome.NOT_APPLIED)
+                .withContext("cannot watch revision " + revision);
+    }
+
     private static CallFailedException of(
             Outcome outcome, String message, Status status, String endpointFailures, @Nullable Throwable cause) {
         String text = String.valueOf(status.getDescription());
@@ -136,6 +143,11 @@ public sealed class CallFailedException extends RuntimeException permits CallOut
     /** Whether the client was closed. */
     public boolean isClientClosed() {
         return text.equals(CLOSED);
+    }
+
+    /** Whether a watch has ended because of the size of a revision. */
+    public boolean isRevisionTooLarge() {
+        return text.equals(REVISION_TOO_LARGE);
     }
 
     /** Whether the same call may succeed later. This doesn't say whether repeating it is safe. */

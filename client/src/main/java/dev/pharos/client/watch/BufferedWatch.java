@@ -33,8 +33,9 @@ final class BufferedWatch implements Consumer<WatchNotification> {
         this.epoch = epoch;
     }
 
-    void open(WatchCreateRequest request, boolean canReload) {
-        StreamWatch streamWatch = session.stream().open(request, this, canReload);
+    void open(WatchCreateRequest request) {
+        StreamWatch streamWatch =
+                session.stream().open(request, this, session.options().maxRevisionBytes());
         watch = streamWatch;
         if (isClosed) {
             streamWatch.cancel();

@@ -10,8 +10,9 @@ import java.util.Set;
  * opened. Immutable.
  *
  * @param startRevision the first revision whose changes are delivered; 0 for the next one
+ * @param maxRevisionBytes see {@link #withMaxRevisionBytes}
  */
-public record WatchOptions(KeyRange keys, long startRevision, Set<Option> options) {
+public record WatchOptions(KeyRange keys, long startRevision, Set<Option> options, long maxRevisionBytes) {
     /** Options of a watch. */
     public enum Option {
         INITIAL_STATE,
@@ -28,6 +29,9 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
         }
         if (startRevision < 0) {
             throw new IllegalArgumentException("startRevision must not be negative: " + startRevision);
+        }
+        if (maxRevisionBytes <= 0) {
+            throw new IllegalArgumentException("maxRevisionBytes must be positive: " + maxRevisionBytes);
         }
         if (startRevision > 0 && options.contains(Option.INITIAL_STATE)) {
             throw new IllegalArgumentException("withInitialState and fromRevision can't be combined");
@@ -56,7 +60,7 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
     }
 
     public static WatchOptions range(KeyRange keys) {
-        return new WatchOptions(keys, 0, Set.of());
+        return new WatchOptions(keys, 0, Set.of(), Long.MAX_VALUE);
     }
 
     /**
@@ -70,7 +74,7 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
         if (revision < 1) {
             throw new IllegalArgumentException("revisions start at 1: " + revision);
         }
-        return new WatchOptions(keys, revision, options);
+        return new WatchOptions(keys, revision, options, maxRevisionBytes);
     }
 
     /** Delivers the complete current state first, and then every change. */
@@ -101,10 +105,19 @@ public record WatchOptions(KeyRange keys, long startRevision, Set<Option> option
         return with(Option.FAIL_ON_COMPACTION);
     }
 
+    /**
+     * Limits the memory in which the client collects a revision that arrives in several messages, such as the deletion
+     * of very many keys. A larger revision is treated as if it had been compacted. Use this option if you watch keys
+     * that untrusted clients write. Without it, the limit is 64 MiB of encoded events.
+     */
+    public WatchOptions withMaxRevisionBytes(long bytes) {
+        return new WatchOptions(keys, startRevision, options, bytes);
+    }
+
     private WatchOptions with(Option option) {
         Set<Option> combined = EnumSet.of(option);
         combined.addAll(options);
-        return new WatchOptions(keys, startRevision, combined);
+        return new WatchOptions(keys, startRevision, combined, maxRevisionBytes);
     }
 
     boolean has(Option option) {

@@ -1,6 +1,5 @@
 package dev.pharos.client.watch;
 
-import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.internal.watch.ResumingWatchStream;
 import dev.pharos.client.internal.watch.SelectiveListener;
 import dev.pharos.client.internal.watch.WatchNotification;
@@ -170,7 +169,7 @@ final class WatchSession {
         BufferedWatch next = new BufferedWatch(this, epoch);
         watch = next;
         if (!isEnded) {
-            next.open(client.createRequest(options, deliveredRevision + 1), listener instanceof ReloadingListener);
+            next.open(client.createRequest(options, deliveredRevision + 1));
         }
     }
 

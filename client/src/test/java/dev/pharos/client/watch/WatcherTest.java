@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pharos.client.Client;
 import dev.pharos.client.ClientTestBase;
 import dev.pharos.client.Requests;
-import dev.pharos.client.internal.watch.ReloadingListener;
 import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Get;
 import dev.pharos.client.kv.Put;
@@ -115,9 +114,9 @@ final class WatcherTest extends ClientTestBase {
     }
 
     @Test
-    void a_listener_that_can_reload_does_not_wait_for_the_end_of_a_large_revision() {
+    void a_watch_with_a_limit_does_not_wait_for_the_end_of_a_large_revision() {
         CompletableFuture<Object> first = new CompletableFuture<>();
-        class Reloading implements WatchListener, ReloadingListener {
+        class Limited implements WatchListener {
             @Override
             public void onEvents(WatchBatch batch) {
                 first.complete("the whole revision");
@@ -125,17 +124,19 @@ final class WatcherTest extends ClientTestBase {
 
             @Override
             public void onEnd(CallFailedException reason) {
-                first.complete(reason.description());
+                first.complete(reason.isRevisionTooLarge() ? "too large" : reason);
             }
         }
         for (int i = 0; i < 14; i++) {
             kv.put("huge/" + i, "x".repeat(1_000_000));
         }
-        client.watch(WatchOptions.prefix("huge/").withPrevious().failOnCompaction(), new Reloading());
+        client.watch(
+                WatchOptions.prefix("huge/").withPrevious().failOnCompaction().withMaxRevisionBytes(8 << 20),
+                new Limited());
 
         kv.delete(Delete.prefix("huge/"));
 
-        assertThat(first.join()).asString().contains("too large for one batch");
+        assertThat(first.join()).isEqualTo("too large");
     }
 
     @Test

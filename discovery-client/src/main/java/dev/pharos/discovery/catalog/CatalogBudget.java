@@ -297,6 +297,12 @@ public final class CatalogBudget {
             }
         }
 
+        /** The events of a revision are held only briefly, and those of one stream arrive one after the other. */
+        @Override
+        public long maxRevisionBytes() {
+            return Math.max(1, serviceBytes / 4);
+        }
+
         /** Returns the services that lack records, and reports them. */
         Set<String> publishTruncated() {
             synchronized (CatalogBudget.this) {

@@ -139,6 +139,9 @@ public final class PrefixCache implements AutoCloseable {
 
         /** Returns whether any pair was left out since the last call of {@link #clear}. */
         boolean isTruncated();
+
+        /** Returns the memory for the events of one revision. After a larger one, the cache reads all keys again. */
+        long maxRevisionBytes();
     }
 
     private PrefixCache(
@@ -173,7 +176,9 @@ public final class PrefixCache implements AutoCloseable {
     private synchronized Watcher watch() {
         Feed next = admission == null ? new Feed() : new BoundedFeed(admission);
         feed = next;
-        return client.watchAsync(WatchOptions.prefix(prefix).withInitialState(), next);
+        WatchOptions options = WatchOptions.prefix(prefix).withInitialState();
+        return client.watchAsync(
+                admission == null ? options : options.withMaxRevisionBytes(admission.maxRevisionBytes()), next);
     }
 
     /** Passes the events of one watch to the cache. */

@@ -79,10 +79,10 @@ public final class ResumingWatchStream implements AutoCloseable {
      * Starts a watch at the request's start revision, or with the next change if that is 0.
      *
      * @param listener called on the event loop, so it must not block; each creation on a server comes first
-     * @param canReload whether the watch serves a {@link ReloadingListener}
+     * @param maxRevisionBytes the memory for the fragments of one revision
      */
-    public StreamWatch open(WatchCreateRequest request, Consumer<WatchNotification> listener, boolean canReload) {
-        StreamWatch watch = new StreamWatch(this, request, listener, canReload);
+    public StreamWatch open(WatchCreateRequest request, Consumer<WatchNotification> listener, long maxRevisionBytes) {
+        StreamWatch watch = new StreamWatch(this, request, listener, maxRevisionBytes);
         runOnEventLoop(() -> enqueue(watch));
         return watch;
     }

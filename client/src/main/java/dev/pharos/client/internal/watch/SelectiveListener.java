@@ -7,7 +7,7 @@ import dev.pharos.client.model.KeyValue;
  * the complete state pair by pair, followed by a snapshot without events. Its watch does not remember key names, so
  * after a compaction it delivers the complete state again instead of a difference.
  */
-public interface SelectiveListener extends ReloadingListener {
+public interface SelectiveListener {
     /** The watch starts to read the complete state. It delivers no events until it has delivered that state. */
     void onLoadStarted();
 

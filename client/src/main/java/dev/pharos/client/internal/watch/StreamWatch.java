@@ -1,12 +1,10 @@
 package dev.pharos.client.internal.watch;
 
 import dev.pharos.client.model.CallFailedException;
-import dev.pharos.client.model.CallFailedException.Outcome;
 import dev.pharos.wire.proto.etcdserverpb.RangeRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchCreateRequest;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import dev.pharos.wire.proto.mvccpb.Event;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,10 +14,7 @@ public final class StreamWatch {
     /**
      * The size limit of one revision. Only deletions of very many keys, or with their previous values, can exceed it.
      */
-    private static final long MAX_REVISION_BYTES = 64L << 20;
-
-    /** The memory for one revision of a {@link ReloadingListener}. */
-    private static final long MAX_RELOADABLE_BYTES = 8L << 20;
+    private static final long MAX_ENCODED_BYTES = 64L << 20;
 
     /** What a decoded event takes in addition to its encoded size. */
     private static final int EVENT_BYTES = 300;
@@ -27,7 +22,7 @@ public final class StreamWatch {
     private final ResumingWatchStream stream;
     private final WatchCreateRequest request;
     private final Consumer<WatchNotification> listener;
-    private final boolean canReload;
+    private final long maxRevisionBytes;
     private final FragmentAssembler assembler = new FragmentAssembler();
 
     /** The first revision that has not been delivered yet; 0 if the watch starts at the current revision. */
@@ -42,8 +37,8 @@ public final class StreamWatch {
             ResumingWatchStream stream,
             WatchCreateRequest request,
             Consumer<WatchNotification> listener,
-            boolean canReload) {
-        this.canReload = canReload;
+            long maxRevisionBytes) {
+        this.maxRevisionBytes = maxRevisionBytes;
         this.stream = stream;
         this.request = request;
         this.listener = listener;
@@ -117,15 +112,14 @@ public final class StreamWatch {
         }
         if (isRevisionTooLarge()) {
             cancel();
-            String text = "revision " + nextRevision + ReloadingListener.TOO_LARGE;
-            deliver(CallFailedException.of(Status.RESOURCE_EXHAUSTED.withDescription(text), Outcome.NOT_APPLIED));
+            deliver(CallFailedException.revisionTooLarge(nextRevision));
         }
     }
 
     private boolean isRevisionTooLarge() {
-        return canReload
-                ? assembler.bufferedBytes() + (long) EVENT_BYTES * assembler.bufferedEvents() > MAX_RELOADABLE_BYTES
-                : assembler.bufferedBytes() > MAX_REVISION_BYTES;
+        long encoded = assembler.bufferedBytes();
+        return encoded > MAX_ENCODED_BYTES
+                || encoded + (long) EVENT_BYTES * assembler.bufferedEvents() > maxRevisionBytes;
     }
 
     /**

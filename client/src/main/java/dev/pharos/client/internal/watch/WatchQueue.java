@@ -26,7 +26,7 @@ public final class WatchQueue implements AutoCloseable {
 
     /** Starts a watch at the request's start revision, or with the next change if that is 0. */
     public StreamWatch open(WatchCreateRequest request) {
-        return stream.open(request, this::onNotification, false);
+        return stream.open(request, this::onNotification, Long.MAX_VALUE);
     }
 
     private void onNotification(WatchNotification notification) {
