@@ -34,8 +34,13 @@ public sealed interface Moment {
         }
     }
 
-    /** The state at a time. */
-    record Time(Instant instant) implements Moment {
+    /**
+     * The state at a time.
+     *
+     * @param isAge whether the user gave it relative to the present, so that the same text means a later time when
+     * repeated
+     */
+    record Time(Instant instant, boolean isAge) implements Moment {
         @Override
         public String toString() {
             return instant.truncatedTo(ChronoUnit.MILLIS).toString();
@@ -55,24 +60,18 @@ public sealed interface Moment {
             if (text.matches("[1-9][0-9]*")) {
                 return new Revision(Long.parseLong(text));
             }
-            Instant time = text.contains(":")
-                    ? parseTime(text.replace(' ', 'T'), clock)
-                    : clock.instant().minus(parseAge(text));
+            boolean isAge = !text.contains(":");
+            Instant time = isAge ? clock.instant().minus(parseAge(text)) : parseTime(text.replace(' ', 'T'), clock);
             if (time.isAfter(clock.instant())) {
                 throw ExitException.badArguments("--" + flag + " " + text + " is in the future: it is "
                         + ZonedDateTime.now(clock)
                                 .truncatedTo(ChronoUnit.SECONDS)
                                 .toOffsetDateTime());
             }
-            return new Time(time);
+            return new Time(time, isAge);
         } catch (DateTimeException | IllegalArgumentException | ArithmeticException malformed) {
             throw ExitException.badArguments("--" + flag + " takes " + FORMS + "; not \"" + text + "\"");
         }
-    }
-
-    /** Returns whether a valid moment is given relative to the present. */
-    static boolean isAge(String text) {
-        return !text.contains(":") && !text.matches("[0-9]+");
     }
 
     private static Instant parseTime(String text, Clock clock) {

@@ -197,7 +197,7 @@ public final class UndoCommand {
 
         boolean isAmbiguous = since.revisionCount() > 1
                 || since.compactedAt().isPresent()
-                || (Moment.isAge(command.arguments().string("to")) && mayRevertAnUndo(preview));
+                || (moment instanceof Moment.Time time && time.isAge() && mayRevertAnUndo(preview));
         if (isAmbiguous && preview.writes() + preview.count(Action.STAYS_DELETED) > 0) {
             warnOfOtherWork(moment, before.revision(), since);
         }

@@ -43,12 +43,13 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
                     + " history. To revert the last push, run: "
                     + command(Long.toString(push.get().number())));
         }
-        requireNoNewerSharedChange(push.get().number());
+        application.ifPresent(
+                name -> requireNoNewerSharedChange(name, push.get().number()));
         return push.get().number();
     }
 
     /** The application also reads the shared files, so a newer change of those may be the one that hurts it. */
-    private void requireNoNewerSharedChange(long push) {
+    private void requireNoNewerSharedChange(String name, long push) {
         Rollback shared = new Rollback(store, state, Optional.of(ConfigFolder.SHARED_APPLICATION));
         List<String> direct = shared.selected(state.unrecorded());
         if (!direct.isEmpty()) {
@@ -59,8 +60,8 @@ record Rollback(ConfigStore store, ConfigState state, Optional<String> applicati
         for (ConfigVersion newer :
                 state.versions().tailMap(push, false).descendingMap().values()) {
             List<String> files = shared.selected(state.changesOf(newer));
-            if (application.isPresent() && !files.isEmpty()) {
-                throw refusal("version " + newer.number() + " is newer than the last push for " + application.get()
+            if (!files.isEmpty()) {
+                throw refusal("version " + newer.number() + " is newer than the last push for " + name
                         + ", and changed " + String.join(", ", files) + ", which all applications read. Run either "
                         + shared.command(Long.toString(newer.number())) + " or " + command(Long.toString(push)));
             }

@@ -108,11 +108,12 @@ public final class AdjustInstanceCommand implements Command {
                             .isPresent();
             long revision = isRepeat ? 0 : write(context, service, id, override, time);
             InstanceStatusPrinter.print(context, service, id);
-            if (status.equals(DRAINING)
+            Duration wait = status.equals(DRAINING) ? command.arguments().duration(WAIT.name()) : Duration.ZERO;
+            if (!wait.isZero()
                     && before.filter(AdjustInstanceCommand::drainsItself).isEmpty()) {
                 long start =
                         drained.map(record -> startOfDrain(context, record)).orElse(revision);
-                awaitFollowers(command, context, service, start);
+                FollowerSyncWait.await(context, service, start, wait);
             }
         }
     }
@@ -150,14 +151,6 @@ public final class AdjustInstanceCommand implements Command {
 
     private static boolean drainsItself(InstanceRecord record) {
         return record.reported().map(ServiceInstance::status).equals(DRAINING);
-    }
-
-    private static void awaitFollowers(RunningCommand command, ServicesContext context, String service, long revision)
-            throws InterruptedException {
-        Duration wait = command.arguments().duration(WAIT.name());
-        if (!wait.isZero()) {
-            FollowerSyncWait.await(context, service, revision, wait);
-        }
     }
 
     private static long write(
