@@ -139,8 +139,7 @@ public final class DistributedAtomicValue<T> {
 
     /** Asynchronous variant of {@link #updateAndGet}. A change that is cancelled before its turn isn't applied. */
     public CompletableFuture<T> updateAndGetAsync(T initial, UnaryOperator<T> change) {
-        CompletableFuture<Optional<T>> updated = computeAsync(old -> Optional.of(change.apply(old.orElse(initial))));
-        return Futures.propagateCancellation(updated, updated.thenApply(Optional::orElseThrow));
+        return addAsync(0, initial, change);
     }
 
     /**
@@ -160,7 +159,7 @@ public final class DistributedAtomicValue<T> {
         return Futures.propagateCancellation(updated, updated.thenApply(value -> value.map(decoder)));
     }
 
-    /** Like {@link #updateAndGetAsync}, for a change of a counter that adds this number and does nothing else. */
+    /** @param addend if it is not 0, the change adds this number to a counter and does nothing else */
     CompletableFuture<T> addAsync(long addend, T initial, UnaryOperator<T> change) {
         CompletableFuture<Optional<Bytes>> updated = batcher.add(
                 addend,

@@ -39,7 +39,7 @@ public final class FairTurn {
     /** How long a program that dies during its turn holds up the others. */
     private static final Duration TTL = Duration.ofSeconds(5);
 
-    /** After this time, an update goes on as if it had its turn. */
+    /** After this time, an update continues as if it had its turn. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Client client;
@@ -89,7 +89,7 @@ public final class FairTurn {
         Session own = session == null ? Session.openRecovering(client, TTL) : session;
         session = own;
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-        // If the user may have no more leases, the update goes on without a turn.
+        // If the user may have no more leases, the update continues without a turn.
         CompletableFuture<?> taken = leaveQueues().thenCompose(left -> own.tryLeaseAsync());
         for (String queue : queues) {
             taken = taken.thenCompose(earlier -> ContenderQueue.of(own, queue)

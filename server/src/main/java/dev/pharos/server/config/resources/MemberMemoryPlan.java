@@ -37,7 +37,10 @@ public final class MemberMemoryPlan {
     /** Enough for the calls of a few dozen small tenants. */
     private static final long MIN_POOL_BYTES = 4 * MIB;
 
-    /** What an idle member uses: classes, metrics, the buffers of the log and of the store, and log lines. */
+    /**
+     * What does not depend on the heap: classes, metrics, the buffers of the log and of the store, log lines, and at
+     * most 1 MiB each for the recent releases of locks and the pending additions to counters.
+     */
     private static final long RUNTIME_BYTES = 20 * MIB;
 
     /** The limit of etcd's members for one message. */

@@ -51,7 +51,7 @@ final class SiteReader {
     }
 
     FailoverPolicy policyOf(String service) {
-        // Callers ask several questions about one service before they go on to the next.
+        // Callers ask several questions about one service before they move to the next.
         if (lastPolicy == null || !lastPolicy.getKey().equals(service)) {
             lastPolicy = Map.entry(service, FailoverPolicy.of(new ServiceSettings(local.settingsOf(service))));
         }
