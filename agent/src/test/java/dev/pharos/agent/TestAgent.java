@@ -71,7 +71,7 @@ record TestAgent(Path folder, int dnsPort, int httpPort, int etcdPort) {
     }
 
     Process startProcess(String endpoint, String... flags) throws IOException {
-        List<String> command = TestJvm.command(AgentMain.class.getName(), "-Xmx192m", "-XX:+ExitOnOutOfMemoryError");
+        List<String> command = TestJvm.program(AgentMain.class.getName(), "-Xmx192m", "-XX:+ExitOnOutOfMemoryError");
         command.addAll(arguments(endpoint, flags));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -224,7 +224,7 @@ final class BackupRestoreTest {
     }
 
     private Process startBackup(String place, Map<String, String> environment) throws IOException {
-        List<String> command = TestJvm.command(PharosMain.class.getName(), "-Djava.io.tmpdir=" + folder);
+        List<String> command = TestJvm.program(PharosMain.class.getName(), "-Djava.io.tmpdir=" + folder);
         command.addAll(List.of(
                 "backup", "--to", place, "--endpoints", cluster.member(1).endpoint()));
         ProcessBuilder builder =

@@ -56,7 +56,7 @@ final class RegisterProcessTest {
     }
 
     private static Process startWithEndpoint(String endpoint, String... words) throws IOException {
-        List<String> command = TestJvm.command(PharosMain.class.getName());
+        List<String> command = TestJvm.program(PharosMain.class.getName());
         command.addAll(List.of("services", "--endpoints", endpoint));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

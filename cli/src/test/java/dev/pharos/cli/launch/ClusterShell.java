@@ -64,8 +64,8 @@ final class ClusterShell implements AutoCloseable {
         Launcher.program(
                 root.resolve("bin/pharos"),
                 "case $1 in cluster | services | backup | restore | undo) "
-                        + exec(TestJvm.command(PharosMain.class.getName()))
-                        + ";;\nagent) shift; " + exec(TestJvm.command("dev.pharos.agent.AgentMain")) + ";; esac\n"
+                        + exec(TestJvm.program(PharosMain.class.getName()))
+                        + ";;\nagent) shift; " + exec(TestJvm.program("dev.pharos.agent.AgentMain")) + ";; esac\n"
                         + startsMember);
         return new ClusterShell(root);
     }

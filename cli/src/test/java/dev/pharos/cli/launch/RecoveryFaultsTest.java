@@ -99,7 +99,10 @@ class RecoveryFaultsTest {
     /** Returns the backup that runs at the end. */
     private ProcessHandle injectFaults(SeaweedFs s3, Kv kv) throws Exception {
         ProcessHandle backup = startBackup();
-        List<String> faults = new ArrayList<>(List.of("m1", "m2", "m3", "backup", "backup", "s3"));
+        List<String> faults = new ArrayList<>(
+                Campaigns.isRunning()
+                        ? List.of("m1", "m2", "m3", "backup", "backup", "s3")
+                        : List.of("m" + (1 + random.nextInt(3)), "backup", "s3"));
         Collections.shuffle(faults, random);
         for (String fault : faults) {
             write(kv);

@@ -80,57 +80,57 @@ class RunbookTest {
     }
 
     @Test
-    void a_cluster_is_made_as_the_document_says() throws Exception {
+    void a_cluster_is_started_resized_repaired_and_stopped() throws Exception {
         requireEtcdctl();
         try (ClusterShell shell = ClusterShell.in(folder)) {
             List<String> blocks = Runbook.cluster("A cluster");
             assertThat(blocks).hasSize(2);
             assertThat(follow(shell, blocks.get(0))).contains("m1 serves", "m2 serves", "m3 serves");
+            fill(shell, "m1");
+            growAndShrink(shell);
+            replaceDeadMember(shell);
+            surviveFullDisk(shell);
             follow(shell, blocks.get(1));
             assertThat(shell.status()).extracting(Row::health).containsOnly("stopped");
         }
     }
 
-    @Test
-    void grow_shrink_and_replace() throws Exception {
-        try (ClusterShell shell = ClusterShell.in(folder)) {
-            follow(shell, "bin/pharos cluster start 3");
-            fill(shell, "m1");
-            follow(shell, Runbook.cluster("Grow"));
-            assertHealthy(shell, "m1", "m2", "m3", "m4", "m5");
-            assertFilled(shell, "m4");
+    private static void growAndShrink(ClusterShell shell) throws IOException, InterruptedException {
+        follow(shell, Runbook.cluster("Grow"));
+        assertHealthy(shell, "m1", "m2", "m3", "m4", "m5");
+        assertFilled(shell, "m4");
 
-            follow(shell, Runbook.cluster("Shrink"));
-            assertHealthy(shell, "m1", "m2", "m3");
-            assertThat(shell.cluster().resolve("removed/m4.1/data")).isDirectory();
-            follow(shell, "bin/pharos cluster remove m4");
-
-            String dead = shell.row("m2").id();
-            follow(shell, "bin/pharos cluster kill m2");
-            DurableDirectories.remove(shell.cluster().resolve("m2/data"));
-            follow(shell, Runbook.cluster("Replace a dead member"));
-            assertHealthy(shell, "m1", "m2", "m3");
-            assertThat(shell.row("m2").id()).isNotEqualTo(dead);
-            assertFilled(shell, "m2");
-            assertThat(shell.run("replace", "m2").err()).contains("only a dead member is replaced");
-        }
+        follow(shell, Runbook.cluster("Shrink"));
+        assertHealthy(shell, "m1", "m2", "m3");
+        assertThat(shell.cluster().resolve("removed/m4.1/data")).isDirectory();
+        follow(shell, "bin/pharos cluster remove m4");
     }
 
-    @Test
-    void disk_full() throws Exception {
-        try (ClusterShell shell = ClusterShell.in(folder)) {
-            follow(shell, "bin/pharos cluster start 3");
-            // A limit of the file size replaces the full disk: the next segment of the log doesn't fit.
-            follow(shell, "bin/pharos cluster stop m2; ulimit -S -f 50000; bin/pharos cluster start m2");
-            shell.awaitLeader();
-            fillUntilEnded(shell, "m2");
-            shell.awaitLeader();
-            assertThat(shell.run("status").out()).contains("stopped");
-            fill(shell, "m1");
-            follow(shell, Runbook.cluster("Disk full"));
-            assertHealthy(shell, "m1", "m2", "m3");
-            assertFilled(shell, "m2");
-        }
+    private static void replaceDeadMember(ClusterShell shell) throws IOException, InterruptedException {
+        String dead = shell.row("m2").id();
+        follow(shell, "bin/pharos cluster kill m2");
+        DurableDirectories.remove(shell.cluster().resolve("m2/data"));
+        follow(shell, Runbook.cluster("Replace a dead member"));
+        assertHealthy(shell, "m1", "m2", "m3");
+        assertThat(shell.row("m2").id()).isNotEqualTo(dead);
+        assertFilled(shell, "m2");
+        assertThat(shell.run("replace", "m2").err()).contains("only a dead member is replaced");
+    }
+
+    private static void surviveFullDisk(ClusterShell shell) throws IOException, InterruptedException {
+        // A limit of the file size replaces the full disk: the next segment of the log doesn't fit.
+        follow(shell, "bin/pharos cluster stop m2; ulimit -S -f 50000; bin/pharos cluster start m2");
+        shell.awaitLeader();
+        fillUntilEnded(shell, "m2");
+        shell.awaitLeader();
+        assertThat(shell.run("status").out()).contains("stopped");
+        String missed = "{\"key\":" + text("missed") + ",\"value\":" + text("while m2 was down") + "}";
+        shell.ask("m1", "/v3/kv/put", missed);
+        follow(shell, Runbook.cluster("Disk full"));
+        assertHealthy(shell, "m1", "m2", "m3");
+        assertFilled(shell, "m2");
+        assertThat(shell.ask("m2", "/v3/kv/range", "{\"key\":" + text("missed") + "}"))
+                .contains(text("while m2 was down"));
     }
 
     private static void fillUntilEnded(ClusterShell shell, String name) throws IOException, InterruptedException {

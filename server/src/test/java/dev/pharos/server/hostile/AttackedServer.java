@@ -9,6 +9,7 @@ import dev.pharos.testkit.proxy.ServerProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server process with the options that {@code bin/pharos} uses on a small machine. It checks the effects of attacks:
@@ -23,6 +24,9 @@ final class AttackedServer implements AutoCloseable {
     private final TestServerProcess server;
     private final ServerProxy proxy;
     private final HonestClient client;
+
+    /** What the server used after the last attack. A measurement takes longer than most attacks. */
+    private @Nullable ProcessResources lastMeasured;
 
     private AttackedServer(TestServerProcess server) {
         this.server = server;
@@ -50,7 +54,10 @@ final class AttackedServer implements AutoCloseable {
     /** Runs an attack. Fails if the server ends, or keeps the memory that the attack used. */
     Outcome attack(Attack attack, Duration quiet, Duration time) throws InterruptedException {
         client.prepare(attack);
-        ProcessResources resources = ProcessResources.of(server);
+        // Only the attacks of readers write data when they are prepared.
+        ProcessResources resources =
+                lastMeasured == null || attack instanceof ReaderAttack ? ProcessResources.of(server) : lastMeasured;
+        lastMeasured = null;
         client.service();
         LockSupport.parkNanos(quiet.toNanos());
         ServiceQuality before = client.service();
@@ -61,11 +68,11 @@ final class AttackedServer implements AutoCloseable {
         }
         ServiceQuality during = client.service();
         assertThat(server.isAlive()).as(server::describe).isTrue();
-        awaitMemory(resources);
+        lastMeasured = awaitMemory(resources);
         return new Outcome(before, during);
     }
 
-    private void awaitMemory(ProcessResources before) {
+    private ProcessResources awaitMemory(ProcessResources before) {
         long deadline = System.nanoTime() + TIMEOUT_WITH_MEMORY.toNanos();
         ProcessResources now = ProcessResources.of(server);
         while (now.heapBytes() - before.heapBytes() > HEAP_LEFT_BEHIND
@@ -76,6 +83,7 @@ final class AttackedServer implements AutoCloseable {
             LockSupport.parkNanos(100_000_000);
             now = ProcessResources.of(server);
         }
+        return now;
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.pharos.server.chaos.ServerSettings;
 import dev.pharos.server.chaos.TestServerProcess;
 import dev.pharos.testkit.await.Await;
 import dev.pharos.testkit.resource.ResourceStack;
+import dev.pharos.testkit.selection.Campaigns;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.LeaseKeepAliveResponse;
 import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Hostile tenants fill all parts of a member's memory plan at once, with the requests that take the most memory for
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(300)
 @Tag("long")
+@Tag("campaign")
 final class AllBudgetsTest {
     private static final List<String> HOSTILE = List.of("a", "b", "c", "d");
     private static final String FILLING = "x".repeat(1_400_000);
@@ -58,8 +60,13 @@ final class AllBudgetsTest {
         resources.close();
     }
 
+    /** The smallest heap leaves the least room for a mistake. The long form also fills the default heap. */
+    static List<String> heaps() {
+        return Campaigns.isRunning() ? List.of("100m", "384m") : List.of("100m");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"100m", "384m"})
+    @MethodSource("heaps")
     void a_modest_tenant_keeps_its_lock_and_its_registration(String heap, @TempDir Path folder) throws Exception {
         server = resources.push(TestServerProcess.start(ServerSettings.in(folder)
                 .withJvm("-Xmx" + heap, "-Xms" + heap, "-XX:+ExitOnOutOfMemoryError")

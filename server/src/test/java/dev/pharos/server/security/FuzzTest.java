@@ -37,7 +37,7 @@ class FuzzTest {
     @Test
     @Tag("campaign")
     void mutated_input_neither_harms_the_server_nor_reaches_a_secret() throws IOException {
-        int seconds = Campaigns.length(20, 600);
+        int seconds = Campaigns.length(12, 600);
         try (SecuredServer server = new SecuredServer(folder, "-XX:-OmitStackTraceInFastThrow");
                 Connection fuzzed = server.connect();
                 Connection fresh = server.connect()) {

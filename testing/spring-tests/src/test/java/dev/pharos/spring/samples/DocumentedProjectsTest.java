@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the projects of the documentation outside of this source tree, with a separate local repository. */
 @Timeout(600)
-@Tag("long")
+@Tag("nightly")
 final class DocumentedProjectsTest {
     private static final String VERSION = "0.1.0-SNAPSHOT";
 
@@ -195,7 +195,6 @@ final class DocumentedProjectsTest {
     }
 
     @Test
-    @Tag("nightly")
     void the_documented_project_of_maven_runs_and_has_tests_with_a_server() throws IOException, InterruptedException {
         Path project = application("maven", "pom.xml", documented("client.md", "xml", "<project"));
         assertThat(maven(
@@ -223,13 +222,11 @@ final class DocumentedProjectsTest {
     }
 
     @Test
-    @Tag("nightly")
     void spring_boot_4_has_tests_with_a_server() throws IOException, InterruptedException {
         testSpringBoot("4.2.0", "2026.0.0", documented("spring.md", "xml", "spring-boot-starter-pharos"));
     }
 
     @Test
-    @Tag("nightly")
     void spring_boot_works_with_the_shaded_client() throws IOException, InterruptedException {
         Path project = testSpringBoot("4.0.10", "2025.1.5", documented("spring.md", "xml", "pharos-client-shaded"));
         assertThat(project.resolve("with")).content().doesNotContain("io.grpc", "protobuf");
@@ -293,7 +290,6 @@ final class DocumentedProjectsTest {
     }
 
     @Test
-    @Tag("nightly")
     void the_documented_project_of_gradle_builds_and_runs() throws IOException, InterruptedException {
         String gradle = Prerequisites.program("gradle").toString();
         Path application = application("gradle", "build.gradle", documented("client.md", "groovy", "plugins"));

@@ -39,17 +39,22 @@ public final class TestJvm {
         return command;
     }
 
-    /** Like {@link #command}, quoted for a shell. */
-    public static String shellCommand(String mainClass) {
-        return "'" + String.join("' '", command(mainClass)) + "'";
+    /** Like {@link #command}, for a program of the product. It starts faster, but lacks the classes of the tests. */
+    public static List<String> program(String mainClass, String... options) {
+        List<String> command = start(options);
+        command.addAll(ClassArchive.OPTIONS);
+        command.add(mainClass);
+        return command;
     }
 
-    /** Like {@link #command}, for the server, which starts faster so. */
+    /** Like {@link #program}, quoted for a shell. */
+    public static String shellCommand(String mainClass) {
+        return "'" + String.join("' '", program(mainClass)) + "'";
+    }
+
+    /** Like {@link #program}, for the server. */
     public static List<String> server(String... options) {
-        List<String> command = start(options);
-        command.addAll(ServerArchive.OPTIONS);
-        command.add("dev.pharos.server.ServerMain");
-        return command;
+        return program("dev.pharos.server.ServerMain", options);
     }
 
     static List<String> start(String... options) {

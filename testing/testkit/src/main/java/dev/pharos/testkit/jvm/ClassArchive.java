@@ -12,16 +12,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A class archive (CDS) of the server, as its launcher makes one. It halves the processor time of a start, and tests
- * start hundreds of servers. All test JVMs of a module share it, in {@code target/server-archive}.
+ * A class archive (CDS) of our programs, as their launchers make one. It halves the processor time of a start, and
+ * tests start hundreds of servers, agents and commands. All test JVMs of a module share it, in
+ * {@code target/class-archive}.
  */
-final class ServerArchive {
-    private static final String TRAINING = "dev.pharos.server.process.training.ServerTrainingRun";
-
+final class ClassArchive {
     /** The options of a JVM for the archive and for its class path. */
     static final List<String> OPTIONS = prepare();
 
-    private ServerArchive() {}
+    private ClassArchive() {}
 
     private static List<String> prepare() {
         try {
@@ -35,7 +34,7 @@ final class ServerArchive {
                     .filter(entry -> Files.exists(entry) && !entry.endsWith("test-classes"))
                     .toList();
             Path root =
-                    Files.createDirectories(Path.of("target", "server-archive").toAbsolutePath());
+                    Files.createDirectories(Path.of("target", "class-archive").toAbsolutePath());
             try (FileChannel lock =
                     FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 lock.lock();
@@ -50,7 +49,7 @@ final class ServerArchive {
     }
 
     private static List<String> prepare(List<Path> entries, Path root) throws IOException, InterruptedException {
-        Path archive = root.resolve("server.jsa");
+        Path archive = root.resolve("programs.jsa");
         Path stamp = root.resolve("stamp");
         String state = describe(entries);
         boolean isCurrent = Files.exists(stamp) && Files.readString(stamp).equals(state);
@@ -74,14 +73,15 @@ final class ServerArchive {
         String classPath = String.join(File.pathSeparator, jars);
         if (!isCurrent) {
             Files.deleteIfExists(archive);
-            List<String> training = TestJvm.start("-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath, TRAINING);
+            List<String> training =
+                    TestJvm.start("-XX:ArchiveClassesAtExit=" + archive, "-cp", classPath, Training.class.getName());
             training.add(Files.createTempDirectory(root, "training").toString());
             try {
                 run(training, root);
             } catch (IOException failure) {
                 // The training run has a deadline, which a busy machine can miss. A JVM ignores a missing archive.
-                System.getLogger(ServerArchive.class.getName())
-                        .log(System.Logger.Level.WARNING, "starting the servers without a class archive", failure);
+                System.getLogger(ClassArchive.class.getName())
+                        .log(System.Logger.Level.WARNING, "starting the programs without a class archive", failure);
                 Files.deleteIfExists(archive);
             }
             Files.writeString(stamp, state);
@@ -113,7 +113,25 @@ final class ServerArchive {
                         .start()
                         .waitFor()
                 != 0) {
-            throw new IOException("cannot make the server's class archive: " + Files.readString(log));
+            throw new IOException("cannot make the class archive: " + Files.readString(log));
+        }
+    }
+
+    /** Runs the training of each program that is on the class path. The server's comes last, because it exits. */
+    static final class Training {
+        private static final List<String> RUNS = List.of(
+                "dev.pharos.cli.training.PharosTrainingRun",
+                "dev.pharos.cli.training.EtcdctlTrainingRun",
+                "dev.pharos.server.process.training.ServerTrainingRun");
+
+        private Training() {}
+
+        public static void main(String[] arguments) throws ReflectiveOperationException {
+            for (String run : RUNS) {
+                if (ClassLoader.getSystemResource(run.replace('.', '/') + ".class") != null) {
+                    Class.forName(run).getMethod("main", String[].class).invoke(null, (Object) arguments);
+                }
+            }
         }
     }
 }
