@@ -82,6 +82,10 @@ final class CoreState {
         clock.heardLeader();
     }
 
+    boolean isLeaderSilent() {
+        return 2 * ticksSinceLeaderHeard > options.timing().electionTicks();
+    }
+
     /**
      * Returns whether a leader may be answering reads because this member has heard from it recently. This promise
      * outlives the term in which it was given, even if the member no longer knows the leader.

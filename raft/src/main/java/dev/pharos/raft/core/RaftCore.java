@@ -218,6 +218,11 @@ public final class RaftCore {
         }
     }
 
+    /** Returns whether this member follows a leader that has sent nothing for half an election timeout. */
+    public boolean isLeaderSilent() {
+        return role instanceof Follower && role.leader() != 0 && state.isLeaderSilent();
+    }
+
     public void snapshotDelivered(long member) {
         Progress progress = progressOf(member);
         if (progress != null) {

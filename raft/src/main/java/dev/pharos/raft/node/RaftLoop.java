@@ -56,7 +56,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
     private final int electionTicks;
     private long nowTick;
 
-    /** The term of a leader that is reported as gone, until it is back or a later term has begun; otherwise 0. */
+    /** The term of a leader that is silent or gone, until it is back or a later term has begun; otherwise 0. */
     private long goneTerm;
 
     private volatile RaftStatus status;
@@ -93,6 +93,9 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         long tickNow = tickClock.getAsLong();
         boolean timePassed = tickNow != nowTick;
         advanceTo(tickNow);
+        if (core.isLeaderSilent()) {
+            goneTerm = status.term();
+        }
         // After a pause, a leader must first check whether it still leads, before it responds to anything. Other
         // members should first read their messages, before they conclude that the leader is dead.
         boolean leads = status.role() == RoleName.LEADER;
@@ -109,7 +112,7 @@ final class RaftLoop<R> extends MailboxActor<LoopInput<R>> {
         processReady(core.ready());
         log.keepFrom(core.neededFrom());
         status = core.status();
-        if (status.term() == goneTerm && status.leader() != 0) {
+        if (status.term() == goneTerm && status.leader() != 0 && !core.isLeaderSilent()) {
             goneTerm = 0;
         }
     }
