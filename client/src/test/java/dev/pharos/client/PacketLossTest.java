@@ -1,14 +1,18 @@
 package dev.pharos.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pharos.client.lease.KeepAliveLease;
 import dev.pharos.client.lease.LeaseState;
 import dev.pharos.client.lease.Renewals;
+import dev.pharos.client.model.CallOutcomeUnknownException;
 import dev.pharos.client.watch.WatchEvent;
 import dev.pharos.client.watch.WatchOptions;
 import dev.pharos.server.embedded.LocalCluster;
 import dev.pharos.testservers.FaultInjectingProxy;
+import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.proto.etcdserverpb.MoveLeaderRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,6 +88,44 @@ final class PacketLossTest {
             assertThat(nextValues(1)).containsExactly("1");
             Renewals.awaitNext(lease);
             assertThat(lease.state()).isEqualTo(LeaseState.HELD);
+        }
+    }
+
+    @Test
+    void a_write_to_a_silent_leader_ends_when_the_others_have_a_new_one() throws InterruptedException {
+        try (LocalCluster cluster = LocalCluster.start(folder, 3);
+                FaultInjectingProxy toLeader =
+                        FaultInjectingProxy.forServer(cluster.leader().endpoint());
+                FaultInjectingProxy toFollower =
+                        FaultInjectingProxy.forServer(cluster.followers().get(0).endpoint());
+                Client client = Client.builder()
+                        .endpoints(List.of(toLeader.endpoint(), toFollower.endpoint()))
+                        .callTimeout(Duration.ofHours(1))
+                        .keepAlive(Duration.ZERO, Duration.ZERO)
+                        .build();
+                Client operator = Client.connect(cluster.leader().endpoint());
+                Client ofFollower = Client.connect(cluster.followers().get(0).endpoint())) {
+            toFollower.block();
+            client.kv().put("a", "before");
+            toFollower.heal();
+            toLeader.dropRequests();
+            long follower = ofFollower
+                    .rpc()
+                    .kv()
+                    .range(Requests.range("a"), Requests.TIMEOUT)
+                    .join()
+                    .getHeader()
+                    .getMemberId();
+            operator.rpc()
+                    .maintenance()
+                    .moveLeader(
+                            MoveLeaderRequest.newBuilder().setTargetID(follower).build(), Requests.TIMEOUT)
+                    .join();
+
+            assertThatThrownBy(() -> client.kv().put("a", "lost"))
+                    .isInstanceOf(CallOutcomeUnknownException.class)
+                    .hasMessageContaining(EtcdError.TIMEOUT_AFTER_LEADER_FAILURE.message());
+            assertThat(client.kv().get("a").orElseThrow().value().toUtf8()).isEqualTo("before");
         }
     }
 

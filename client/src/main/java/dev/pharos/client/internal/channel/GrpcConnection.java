@@ -29,6 +29,12 @@ final class GrpcConnection implements MemberConnection {
     private volatile long lastServedAt = System.nanoTime() - LONG_AGO_NANOS;
     private volatile boolean isUnresponsive;
 
+    /** A health check has started, and none has passed since. */
+    private volatile boolean isInDoubt;
+
+    /** The Raft term of the member's last response; 0 before the first one. */
+    private volatile long term;
+
     private volatile String lastFailure = NO_ANSWER;
 
     /** Guarded by {@code this}, like the counter. */
@@ -93,6 +99,21 @@ final class GrpcConnection implements MemberConnection {
         lastServedAt = System.nanoTime();
     }
 
+    long term() {
+        return term;
+    }
+
+    /** @param ofResponse 0 if it is not known */
+    void recordTerm(long ofResponse) {
+        if (ofResponse != 0) {
+            term = ofResponse;
+        }
+    }
+
+    boolean isInDoubt() {
+        return isInDoubt;
+    }
+
     @Override
     public void connect(ConnectListener connectListener) {
         if (connectListener.isCancelled()) {
@@ -112,13 +133,15 @@ final class GrpcConnection implements MemberConnection {
 
     @Override
     public CompletableFuture<Boolean> checkHealth() {
+        isInDoubt = true;
         return QuorumHealthCheck.run(channel, timeoutNanos).thenApply(this::recordHealthCheck);
     }
 
     private boolean recordHealthCheck(Status status) {
         isUnresponsive = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
         recordFailure(status);
-        return QuorumHealthCheck.isHealthy(status);
+        isInDoubt = !QuorumHealthCheck.isHealthy(status);
+        return !isInDoubt;
     }
 
     /** Remembers why the member doesn't serve. */
