@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
 public final class FleetMain {
 
     private static final List<String> NAMES =
-            List.of("pharos", "programs", "instances", "ttl", "seconds", "wave", "only", "work");
+            List.of("pharos", "programs", "instances", "ttl", "seconds", "wave", "restarts", "only", "work");
 
     /** Below the range of ephemeral ports. */
     private static final int FIRST_PORT = 13_800;
@@ -243,14 +243,15 @@ public final class FleetMain {
     }
 
     private void restartAll(Fleet fleet) throws Exception {
-        for (MemberProcess member : cluster.nodes()) {
-            member.kill();
+        for (long left = options.number("restarts", 1); left > 0; left--) {
+            for (MemberProcess member : cluster.nodes()) {
+                member.kill();
+            }
+            long start = System.nanoTime();
+            cluster.nodes().forEach(MemberProcess::start);
+            print("all members killed and started: all programs are current after, s", reachAll(fleet, start));
+            awaitExpiries(fleet);
         }
-        long start = System.nanoTime();
-        cluster.nodes().forEach(MemberProcess::start);
-
-        print("all members killed and started: all programs are current after, s", reachAll(fleet, start));
-        awaitExpiries(fleet);
     }
 
     /** A lease that wasn't renewed in time ends within this. */
