@@ -59,6 +59,12 @@ public final class ConsumerAckReporter implements AutoCloseable {
     /** A dead follower delays drains for its TTL, so a longer lease isn't shared. */
     private static final Duration MAX_TTL = Duration.ofSeconds(30);
 
+    /**
+     * An acknowledgement waits this long, so that it does not compete with the same event on its way to the other
+     * followers. Until they have it, they still call the instance.
+     */
+    private static final long DELAY_MILLIS = 20;
+
     private static final int BATCH_BYTES = 32 * 1024;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
@@ -79,8 +85,10 @@ public final class ConsumerAckReporter implements AutoCloseable {
 
     private final long id = UUID.randomUUID().getLeastSignificantBits();
 
-    /** By the prefix of the service's acknowledgements, like the next two. */
+    /** By the prefix of the service's acknowledgements, like the next three. */
     private final Map<String, ConsumerAck> acks = new HashMap<>();
+
+    private final Set<String> delayed = new HashSet<>();
 
     private final Set<String> unsent = new HashSet<>();
 
@@ -129,8 +137,11 @@ public final class ConsumerAckReporter implements AutoCloseable {
         if (!before.draining().containsAll(after.draining())
                 || before.preserved().isEmpty() != after.preserved().isEmpty()) {
             execute(() -> {
-                if (acks.replace(prefix, ackOf(after)) != null) {
-                    onChanged(prefix);
+                if (acks.replace(prefix, ackOf(after)) != null && delayed.add(prefix)) {
+                    later(DELAY_MILLIS, () -> {
+                        delayed.remove(prefix);
+                        onChanged(prefix);
+                    });
                 }
             });
         }
