@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,8 +108,8 @@ final class PacketLossTest {
                 Client ofFollower = Client.connect(cluster.followers().get(0).endpoint())) {
             toFollower.block();
             client.kv().put("a", "before");
-            toFollower.heal();
             toLeader.dropRequests();
+            CompletableFuture<?> lost = client.kv().async().put("a", "lost");
             long follower = ofFollower
                     .rpc()
                     .kv()
@@ -121,11 +122,31 @@ final class PacketLossTest {
                     .moveLeader(
                             MoveLeaderRequest.newBuilder().setTargetID(follower).build(), Requests.TIMEOUT)
                     .join();
+            // Like a real follower of a silent leader, this one serves only after the election.
+            toFollower.heal();
 
-            assertThatThrownBy(() -> client.kv().put("a", "lost"))
-                    .isInstanceOf(CallOutcomeUnknownException.class)
+            assertThatThrownBy(lost::join)
+                    .hasCauseInstanceOf(CallOutcomeUnknownException.class)
                     .hasMessageContaining(EtcdError.TIMEOUT_AFTER_LEADER_FAILURE.message());
             assertThat(client.kv().get("a").orElseThrow().value().toUtf8()).isEqualTo("before");
+        }
+    }
+
+    @Test
+    void a_write_to_a_slow_member_succeeds_if_there_was_no_election() throws InterruptedException {
+        try (LocalCluster cluster = LocalCluster.start(folder);
+                FaultInjectingProxy slow = FaultInjectingProxy.forServer(cluster.endpoint());
+                FaultInjectingProxy quick = FaultInjectingProxy.forServer(cluster.endpoint());
+                Client client = Client.builder()
+                        .endpoints(List.of(slow.endpoint(), quick.endpoint()))
+                        .callTimeout(Requests.TIMEOUT)
+                        .build()) {
+            quick.block();
+            long before = client.kv().put("a", "before").revision();
+            quick.heal();
+            slow.delay(() -> Duration.ofSeconds(1));
+
+            assertThat(client.kv().put("a", "slow").revision()).isEqualTo(before + 1);
         }
     }
 

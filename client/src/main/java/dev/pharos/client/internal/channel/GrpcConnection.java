@@ -3,9 +3,12 @@ package dev.pharos.client.internal.channel;
 import dev.pharos.client.internal.failover.MemberConnection;
 import dev.pharos.client.model.Endpoint;
 import dev.pharos.client.model.ErrorHints;
+import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import java.lang.reflect.Method;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -20,6 +23,21 @@ final class GrpcConnection implements MemberConnection {
     private static final long LONG_AGO_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final String NO_ANSWER = "no answer";
 
+    /** Longer than the intervals of a watch's confirmations, and of the renewals of a lease with the usual TTL. */
+    private static final long TERM_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** The responses have no common interface. Protobuf's own reflection would slow down the start of a program. */
+    private static final ClassValue<Optional<Method>> HEADER_GETTERS = new ClassValue<>() {
+        @Override
+        protected Optional<Method> computeValue(Class<?> type) {
+            try {
+                return Optional.of(type.getMethod("getHeader"));
+            } catch (NoSuchMethodException withoutHeader) {
+                return Optional.empty();
+            }
+        }
+    };
+
     private final Endpoint endpoint;
     private final ManagedChannel channel;
     private final long timeoutNanos;
@@ -29,11 +47,13 @@ final class GrpcConnection implements MemberConnection {
     private volatile long lastServedAt = System.nanoTime() - LONG_AGO_NANOS;
     private volatile boolean isUnresponsive;
 
-    /** A health check has started, and none has passed since. */
+    /** A health check has started, and neither it nor another call has succeeded since. */
     private volatile boolean isInDoubt;
 
     /** The Raft term of the member's last response; 0 before the first one. */
     private volatile long term;
+
+    private volatile long termSeenAt;
 
     private volatile String lastFailure = NO_ANSWER;
 
@@ -97,16 +117,26 @@ final class GrpcConnection implements MemberConnection {
     /** Called when the member answered a request that requires a leader. */
     void markServed() {
         lastServedAt = System.nanoTime();
+        isInDoubt = false;
     }
 
-    long term() {
-        return term;
+    /** Returns the member's Raft term; 0 if it is unknown, or so old that there may have been elections since. */
+    long recentTerm() {
+        return System.nanoTime() - termSeenAt < TERM_VALIDITY_NANOS ? term : 0;
     }
 
-    /** @param ofResponse 0 if it is not known */
-    void recordTerm(long ofResponse) {
-        if (ofResponse != 0) {
-            term = ofResponse;
+    /** Remembers the Raft term in the header of a response, if it has one. */
+    void recordTerm(Object response) {
+        try {
+            Method getter = HEADER_GETTERS.get(response.getClass()).orElse(null);
+            if (getter != null
+                    && getter.invoke(response) instanceof ResponseHeader header
+                    && header.getRaftTerm() != 0) {
+                term = header.getRaftTerm();
+                termSeenAt = System.nanoTime();
+            }
+        } catch (ReflectiveOperationException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 
@@ -146,7 +176,7 @@ final class GrpcConnection implements MemberConnection {
 
     /** Remembers why the member doesn't serve. */
     void recordFailure(Status failure) {
-        lastFailure = failure.getCode() == Status.Code.DEADLINE_EXCEEDED
+        lastFailure = failure.isOk() || failure.getCode() == Status.Code.DEADLINE_EXCEEDED
                 ? NO_ANSWER
                 : ErrorHints.describeConnectionFailure(failure);
     }

@@ -262,6 +262,7 @@ final class StreamingCall<Q, A> implements RequestStream<Q>, TrackedCall<GrpcCon
                 end(Status.UNAVAILABLE.withDescription("the auth token has expired"));
             } else {
                 acquired.token().markAccepted();
+                acquired.connection().recordTerm(message);
                 listener.onMessage(message);
             }
         }

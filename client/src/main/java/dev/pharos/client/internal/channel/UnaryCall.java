@@ -16,13 +16,7 @@ import dev.pharos.wire.internal.Multiplexing;
 import dev.pharos.wire.internal.RetryPolicy;
 import dev.pharos.wire.internal.Rpc;
 import dev.pharos.wire.proto.etcdserverpb.ClusterGrpc;
-import dev.pharos.wire.proto.etcdserverpb.DeleteRangeResponse;
-import dev.pharos.wire.proto.etcdserverpb.LeaseGrantResponse;
 import dev.pharos.wire.proto.etcdserverpb.MemberListRequest;
-import dev.pharos.wire.proto.etcdserverpb.PutResponse;
-import dev.pharos.wire.proto.etcdserverpb.RangeResponse;
-import dev.pharos.wire.proto.etcdserverpb.ResponseHeader;
-import dev.pharos.wire.proto.etcdserverpb.TxnResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
@@ -257,14 +251,16 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             channel.transportMetrics().recordRetry();
             latest = null;
             startAttempt();
-        } else if (leaderRequirement == LeaderRequirement.REQUIRED) {
+        } else if (leaderRequirement == LeaderRequirement.REQUIRED
+                && !request.rpc().has(Rpc.Trait.WAITS)) {
             giveUpAfterElection();
         }
     }
 
     /**
-     * Ends a write whose member is silent if the others have elected a new leader meanwhile. The member was then probably
-     * the old leader, and will not answer. Without an election it may only be slow, so the write keeps waiting.
+     * Ends a write whose member is silent if the others have elected a new leader meanwhile. The member was then
+     * probably the old leader, and will not answer. Without an election it may only be slow, so the write keeps
+     * waiting.
      */
     private void giveUpAfterElection() {
         Attempt running = latest;
@@ -272,14 +268,15 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             return;
         }
         GrpcConnection silent = running.target.connection();
-        if (silent.term() == 0 || !silent.isInDoubt()) {
+        long term = silent.recentTerm();
+        if (term == 0 || !silent.isInDoubt()) {
             return;
         }
         // Every user may list the members. The health check has no token, so its answer may lack the term.
         channel.call(RpcRequest.idempotent(
                         ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance(), request.timeout()))
                 .thenAccept(members -> {
-                    if (members.getHeader().getRaftTerm() > silent.term() && running == latest) {
+                    if (members.getHeader().getRaftTerm() > term && running == latest) {
                         fail(CallFailedException.of(EtcdError.TIMEOUT_AFTER_LEADER_FAILURE.toStatus(), stop()));
                     }
                 });
@@ -301,23 +298,6 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         if (!answer.isDone()) {
             fail(CallFailedException.clientClosed(stop()));
         }
-    }
-
-    /** Returns the Raft term of a response to one of the common requests; otherwise 0. */
-    private static long termOf(Object response) {
-        ResponseHeader header = ResponseHeader.getDefaultInstance();
-        if (response instanceof TxnResponse txn) {
-            header = txn.getHeader();
-        } else if (response instanceof RangeResponse range) {
-            header = range.getHeader();
-        } else if (response instanceof PutResponse put) {
-            header = put.getHeader();
-        } else if (response instanceof DeleteRangeResponse delete) {
-            header = delete.getHeader();
-        } else if (response instanceof LeaseGrantResponse grant) {
-            header = grant.getHeader();
-        }
-        return header.getRaftTerm();
     }
 
     /** Receives the response of one attempt. */
@@ -427,7 +407,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
                 target.token().markAccepted();
                 if (leaderRequirement == LeaderRequirement.REQUIRED) {
                     target.connection().markServed();
-                    target.connection().recordTerm(termOf(message));
+                    target.connection().recordTerm(message);
                 }
                 answer.complete(message);
             }

@@ -47,8 +47,9 @@ final class FragmentAssembler {
                 .setFragment(false)
                 .build();
         buffered.subList(0, complete).clear();
-        long previousBytes = complete == 0 ? bufferedBytes : 0;
-        bufferedBytes = buffered.isEmpty() ? 0 : previousBytes + part.getSerializedSize();
+        bufferedBytes = complete == 0
+                ? bufferedBytes + part.getSerializedSize()
+                : buffered.stream().mapToLong(Event::getSerializedSize).sum();
         return joined;
     }
 

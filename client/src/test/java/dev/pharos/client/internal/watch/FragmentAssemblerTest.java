@@ -48,6 +48,13 @@ final class FragmentAssemblerTest {
     }
 
     @Test
+    void the_complete_revisions_of_a_fragment_do_not_count_as_buffered() {
+        WatchResponse part = part(true, 1, 2, 3, 4);
+        joined(part);
+        assertThat(assembler.bufferedBytes()).isEqualTo(part.getEvents(3).getSerializedSize());
+    }
+
+    @Test
     void a_fragment_can_end_between_two_revisions() {
         assertThat(joined(part(true, 1, 1))).isEmpty();
         assertThat(joined(part(true, 2))).containsExactly(1L, 1L);
