@@ -38,7 +38,10 @@ public final class CounterSequencer {
     /** Bounds the memory and the time for a prediction. More concurrent additions than this conflict. */
     private static final int MAX_PENDING = 512;
 
-    /** A read may wait for the disk, and the raft loop must get to its heartbeats. Further additions conflict. */
+    /**
+     * A read of a value may wait for the disk, and the raft loop must get to its heartbeats. Further additions
+     * conflict, unless their counter is new or has pending additions.
+     */
     private static final int MAX_READS_PER_ITERATION = 64;
 
     private static final long NO_INDEX = Long.MAX_VALUE;
@@ -58,6 +61,8 @@ public final class CounterSequencer {
 
     /** The counters that this iteration of the raft loop has read from the store. */
     private final Map<ByteString, State> stored = new HashMap<>();
+
+    private int valuesRead;
 
     public CounterSequencer(Supplier<ReadView> store) {
         this.store = store;
@@ -123,12 +128,11 @@ public final class CounterSequencer {
 
     /** An addition that the store has applied already, or that will fail, does not match the state before it. */
     private State predict(ByteString key) {
-        State state = stored.size() < MAX_READS_PER_ITERATION
-                ? stored.computeIfAbsent(key, first -> read(Bytes.fromByteString(key)))
-                : stored.getOrDefault(key, UNKNOWN);
+        State state = stored.computeIfAbsent(key, first -> read(Bytes.fromByteString(key)));
         for (Addition earlier : pending) {
-            if (earlier.before().equals(state) && earlier.key().equals(key)) {
-                state = new State(state.version() + 1, earlier.sum());
+            // If the value could not be read, the oldest pending addition is the best guess.
+            if (earlier.key().equals(key) && (earlier.before().equals(state) || state.equals(UNKNOWN))) {
+                state = new State(earlier.before().version() + 1, earlier.sum());
             }
         }
         return state;
@@ -141,7 +145,7 @@ public final class CounterSequencer {
             if (entry == null || !entry.isLive()) {
                 return new State(0, ByteString.EMPTY);
             }
-            if (entry.pairBytes() > MarkedCommands.MAX_BYTES) {
+            if (entry.pairBytes() > MarkedCommands.MAX_BYTES || ++valuesRead > MAX_READS_PER_ITERATION) {
                 return UNKNOWN;
             }
             Bytes value =
@@ -156,6 +160,7 @@ public final class CounterSequencer {
     /** Replaces the additions of this iteration with those that have really entered the log. */
     public void afterAppend(List<Entry> entries, long appliedIndex) {
         stored.clear();
+        valuesRead = 0;
         long firstNew = entries.isEmpty() ? NO_INDEX : entries.get(0).index();
         while (!pending.isEmpty() && pending.getLast().index() >= firstNew) {
             pending.removeLast();
