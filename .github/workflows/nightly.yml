@@ -22,6 +22,9 @@ jobs:
     steps:
       - run: apt-get -qq update && apt-get -qq install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v4
+        with:
+          # The benchmark builds an earlier commit.
+          fetch-depth: 0
       - uses: ./.github/actions/toolchain
       - uses: actions/setup-go@v5
         with:

@@ -13,11 +13,12 @@ import java.util.List;
 
 /**
  * Compares one Pharos member with etcd: {@code CompareMain --etcd PATH --pharos "COMMAND" --scale quick|full}. The
- * commands are split at spaces. Both get the same options, those of etcd.
+ * commands are split at spaces. Both get the same options, those of etcd. With {@code --baseline "COMMAND"} in place of
+ * {@code --etcd}, it compares two builds of Pharos, and exits with 1 if the second one needs more processor time.
  */
 public final class CompareMain {
     private static final List<String> NAMES =
-            List.of("etcd", "pharos", "scale", "leases", "lease-seconds", "work", "only", "servers", "out");
+            List.of("etcd", "baseline", "pharos", "scale", "leases", "lease-seconds", "work", "only", "servers", "out");
     /** Below the range of ephemeral ports: a connection that uses the port would keep the server from starting. */
     private static final int ETCD_PORT = 23790;
 
@@ -25,7 +26,7 @@ public final class CompareMain {
 
     private final PrintStream out;
     private final Options options;
-    private final Results etcd = new Results();
+    private final Results others = new Results();
     private final Results pharos = new Results();
 
     private CompareMain(PrintStream out, Options options) {
@@ -37,29 +38,36 @@ public final class CompareMain {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         Options options = Options.read(List.of(arguments), NAMES);
         if (arguments.length % 2 == 1 || !options.has("pharos")) {
-            out.println("usage: --etcd PROGRAM --pharos \"COMMAND\" [--scale smoke|quick|full] [--work FOLDER]");
+            out.println("usage: --etcd PROGRAM|--baseline \"COMMAND\" --pharos \"COMMAND\" [--scale smoke|quick|full]");
             out.println("       [--only load,load] [--servers A|B|ABBA, A is etcd] [--out FILE]");
-            out.println("       [--leases NUMBER] [--lease-seconds SECONDS]");
+            out.println("       [--leases NUMBER] [--lease-seconds SECONDS] [--work FOLDER]");
             return;
         }
-        new CompareMain(out, options).run();
+        if (!new CompareMain(out, options).run()) {
+            System.exit(1);
+        }
     }
 
-    private void run() throws IOException, InterruptedException {
+    /** Returns false if there is a regression against the baseline. */
+    private boolean run() throws IOException, InterruptedException {
         Scale scale = scale();
         Path work = Files.createDirectories(Path.of(options.text("work", "target/compare")));
-        ServerKind theirs = new ServerKind("etcd", command(options.text("etcd", "etcd")), ETCD_PORT);
+        String rival = options.has("baseline") ? "baseline" : "etcd";
+        ServerKind theirs = new ServerKind(rival, command(options.text(rival, "etcd")), ETCD_PORT);
         ServerKind ours = new ServerKind("Pharos", command(options.text("pharos", "")), PHAROS_PORT);
         String order = options.text("servers", scale.equals(Scale.FULL) ? "ABBA" : "AB");
         for (int i = 0; i < order.length(); i++) {
             boolean first = order.charAt(i) == 'A';
-            visit(first ? theirs : ours, first ? etcd : pharos, scale, work.resolve("visit-" + i));
+            visit(first ? theirs : ours, first ? others : pharos, scale, work.resolve("visit-" + i));
         }
-        String table = new Report(etcd, pharos).markdown();
+        Report report = new Report(rival, others, pharos);
+        List<String> regressions = options.has("baseline") ? report.regressions() : List.of();
+        String table = report.markdown() + String.join("", regressions);
         out.println(table);
         if (options.has("out")) {
             Files.writeString(Path.of(options.text("out", "")), table);
         }
+        return regressions.isEmpty();
     }
 
     private Scale scale() {
@@ -77,7 +85,7 @@ public final class CompareMain {
             List<Load> chosen = stores.get(store).stream()
                     .filter(load -> options.chooses("only", load.name()))
                     .toList();
-            if (!chosen.isEmpty()) {
+            if (chosen.stream().anyMatch(load -> !load.name().equals("warm-up"))) {
                 ComparisonPlan plan = new ComparisonPlan(scale, chosen, out::println);
                 LoadRun.run(plan, kind, folder.resolve("store-" + store), results);
             }
