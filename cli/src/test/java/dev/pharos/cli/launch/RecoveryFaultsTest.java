@@ -102,7 +102,7 @@ class RecoveryFaultsTest {
         List<String> faults = new ArrayList<>(
                 Campaigns.isRunning()
                         ? List.of("m1", "m2", "m3", "backup", "backup", "s3")
-                        : List.of("m" + (1 + random.nextInt(3)), "backup", "s3"));
+                        : List.of(leader(), "backup", "s3"));
         Collections.shuffle(faults, random);
         for (String fault : faults) {
             write(kv);
@@ -129,6 +129,14 @@ class RecoveryFaultsTest {
             }
         }
         return backup;
+    }
+
+    private String leader() throws IOException, InterruptedException {
+        return shell.awaitLeader().stream()
+                .filter(row -> row.role().equals("leader"))
+                .findAny()
+                .orElseThrow()
+                .name();
     }
 
     /** Writes for some seconds, so that the backup stores something meanwhile. */

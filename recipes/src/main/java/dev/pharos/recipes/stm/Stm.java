@@ -148,7 +148,7 @@ public final class Stm {
             }
             boolean needsTurn = attempt >= FairTurn.ATTEMPTS_WITHOUT_TURN;
             CompletableFuture<Void> delay = backoff.next();
-            prefetched = delay.isDone() ? conflict.get().now() : Map.of();
+            prefetched = delay.isDone() && !needsTurn ? conflict.get().now() : Map.of();
             Futures.await(delay);
             if (needsTurn) {
                 Futures.await(turn.take(commit.usedKeys()));

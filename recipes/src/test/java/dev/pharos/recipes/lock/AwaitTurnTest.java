@@ -71,7 +71,7 @@ final class AwaitTurnTest {
     }
 
     @Test
-    void a_queue_with_a_long_name_is_served_by_workers() {
+    void turns_come_in_a_queue_with_a_very_long_name() {
         String name = "n".repeat(5000);
         Stream.of(1, 2, 3, 4).forEach(number -> enter(name));
         queue.forEach(key -> await(name, key, 1));
