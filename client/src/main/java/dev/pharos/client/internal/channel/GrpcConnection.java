@@ -169,14 +169,19 @@ final class GrpcConnection implements MemberConnection {
 
     private boolean recordHealthCheck(Status status) {
         isUnresponsive = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-        recordFailure(status);
-        isInDoubt = !QuorumHealthCheck.isHealthy(status);
-        return !isInDoubt;
+        boolean serves = QuorumHealthCheck.isHealthy(status);
+        isInDoubt = !serves;
+        if (!serves) {
+            recordFailure(status);
+        } else {
+            lastFailure = "passed its last health check";
+        }
+        return serves;
     }
 
     /** Remembers why the member doesn't serve. */
     void recordFailure(Status failure) {
-        lastFailure = failure.isOk() || failure.getCode() == Status.Code.DEADLINE_EXCEEDED
+        lastFailure = failure.getCode() == Status.Code.DEADLINE_EXCEEDED
                 ? NO_ANSWER
                 : ErrorHints.describeConnectionFailure(failure);
     }
