@@ -13,6 +13,7 @@ import dev.pharos.recipes.internal.retry.Timeouts;
 import dev.pharos.wire.internal.text.DurationText;
 import dev.pharos.wire.value.Bytes;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -109,9 +110,10 @@ public final class DistributedAtomicValue<T> {
         return setIfRevision(0, value);
     }
 
-    /** Writes the value, whatever the current one is. */
+    /** Writes the value, whatever the current one is, even if that cannot be decoded. */
     public void forceSet(T value) {
-        compute(old -> Optional.of(value));
+        Optional<Bytes> bytes = Optional.of(encoder.apply(value));
+        Futures.await(batcher.apply(old -> bytes));
     }
 
     /** The function may run several times; its last run is the one that counts. */
@@ -161,10 +163,10 @@ public final class DistributedAtomicValue<T> {
 
     /** @param addend if it is not 0, the change adds this number to a counter and does nothing else */
     CompletableFuture<T> addAsync(long addend, T initial, UnaryOperator<T> change) {
-        CompletableFuture<Optional<Bytes>> updated = batcher.add(
-                addend,
-                old -> Optional.of(
-                        encoder.apply(change.apply(old.<T>map(decoder).orElse(initial)))));
+        CompletableFuture<Optional<Bytes>> updated = batcher.add(addend, old -> {
+            T next = change.apply(old.<T>map(decoder).orElse(initial));
+            return Optional.of(encoder.apply(Objects.requireNonNull(next, "the change returned null")));
+        });
         return Futures.propagateCancellation(updated, updated.thenApply(value -> decoder.apply(value.orElseThrow())));
     }
 
@@ -175,7 +177,7 @@ public final class DistributedAtomicValue<T> {
 
     /** Asynchronous variant of {@link #delete}. */
     public CompletableFuture<Void> deleteAsync() {
-        return computeAsync(old -> Optional.empty()).thenApply(done -> null);
+        return batcher.apply(old -> Optional.empty()).thenApply(done -> null);
     }
 
     /**

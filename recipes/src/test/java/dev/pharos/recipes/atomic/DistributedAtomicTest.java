@@ -116,6 +116,18 @@ final class DistributedAtomicTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_value_that_is_not_a_number_can_be_replaced_or_deleted() {
+        DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n");
+        client.kv().put("n", "seven");
+        counter.forceSet(7);
+        assertThat(counter.increment()).isEqualTo(8);
+
+        client.kv().put("n", "eight");
+        counter.reset();
+        assertThat(client.kv().get("n")).isEmpty();
+    }
+
+    @Test
     void a_listener_gets_the_current_value_and_each_change() throws InterruptedException {
         DistributedAtomicLong counter = DistributedAtomicLong.of(client, "n");
         BlockingQueue<Long> received = new LinkedBlockingQueue<>();
