@@ -25,7 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Member 1 forwards a proposal to member 2, and then member 3 becomes the leader. An election timeout has ten ticks. */
+/**
+ * Member 1 forwards a proposal to member 2, and then member 3 becomes the leader. An election timeout has ten ticks.
+ */
 final class ForwardedProposalTest {
     private static final Duration TICK = Duration.ofMillis(100);
 

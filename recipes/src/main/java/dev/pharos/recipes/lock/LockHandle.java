@@ -38,6 +38,9 @@ public final class LockHandle implements AutoCloseable {
     private final Duration safetyMargin;
     private final Release release;
 
+    /** Completes when a write has shown that the key is gone, for example because an operator has deleted it. */
+    private final CompletableFuture<Void> foundMissing = new CompletableFuture<>();
+
     // Guarded by this.
     private boolean isClosed;
     private @Nullable CompletableFuture<Void> released;
@@ -45,6 +48,8 @@ public final class LockHandle implements AutoCloseable {
 
     /** Whether somebody else may have built a write from the guard. */
     private boolean isGuardShared;
+
+    private volatile boolean belongsToJdkLock;
 
     /** Releases the position. The future may complete on the network thread. */
     interface Release {
@@ -90,6 +95,12 @@ public final class LockHandle implements AutoCloseable {
         return new LockHandle(position, otherKey, safetyMargin, mayHandOverEarly -> release.start(false));
     }
 
+    /** Marks this handle as one that only {@link ReentrantDistributedLock#unlock} may release. */
+    LockHandle ofJdkLock() {
+        belongsToJdkLock = true;
+        return this;
+    }
+
     HeadPosition position() {
         return position;
     }
@@ -122,20 +133,25 @@ public final class LockHandle implements AutoCloseable {
         return unwrap(kv().commit(startWrite(txn)));
     }
 
-    /** Asynchronous variant of {@link #commit}. */
+    /**
+     * Asynchronous variant of {@link #commit}. Wait for the future before you close the handle, because the release may
+     * overtake the write, which then fails.
+     */
     public CompletableFuture<TxnResult> commitAsync(Txn txn) {
         return send(() -> startWrite(txn)).thenApply(this::unwrap);
     }
 
     /**
      * Commits a transaction if the lock is still held, and releases the lock in the same write. That saves one of the
-     * three writes of a typical critical section. The handle is closed afterwards, also if this method throws. Don't
-     * use it on the handle of a {@link ReentrantDistributedLock}, which only {@code unlock} may release.
+     * three writes of a typical critical section. The lock is released whichever branch is executed, and also if the
+     * write fails.
      *
      * @return the result of the transaction, whichever of its branches was executed
      * @throws LockLostException if the lock isn't held any more; nothing was written then
+     * @throws IllegalStateException if this is the handle of a {@link ReentrantDistributedLock}; nothing happens then
      */
     public TxnResult commitAndRelease(Txn txn) {
+        requireReleasable();
         try {
             return unwrapLast(kv().commit(startLastWrite(txn)));
         } finally {
@@ -147,11 +163,19 @@ public final class LockHandle implements AutoCloseable {
      * Asynchronous variant of {@link #commitAndRelease}. Cancelling the future stops neither the write nor the release.
      */
     public CompletableFuture<TxnResult> commitAndReleaseAsync(Txn txn) {
+        requireReleasable();
         CompletableFuture<TxnResult> written = send(() -> startLastWrite(txn)).thenApply(this::unwrapLast);
         return written.exceptionally(reportedBelow -> null)
                 .thenCompose(result -> closeAsync())
                 .exceptionally(asInClose -> null)
                 .thenCompose(closed -> written);
+    }
+
+    private void requireReleasable() {
+        if (belongsToJdkLock) {
+            throw new IllegalStateException(
+                    "only unlock may release " + key + ", because it is a JDK lock; use commit");
+        }
     }
 
     private Kv kv() {
@@ -193,6 +217,9 @@ public final class LockHandle implements AutoCloseable {
             unansweredWrites--;
         }
         if (!result.succeeded()) {
+            if (!isReleased()) {
+                foundMissing.complete(null);
+            }
             throw new LockLostException("nothing was written, because the lock is lost: " + key);
         }
         TxnResult txn = result.txn(0);
@@ -209,7 +236,9 @@ public final class LockHandle implements AutoCloseable {
      * handle closed.
      */
     public Duration remaining() {
-        Duration left = isReleased() ? Duration.ZERO : position.remaining().minus(safetyMargin);
+        Duration left = isReleased() || foundMissing.isDone()
+                ? Duration.ZERO
+                : position.remaining().minus(safetyMargin);
         return left.isNegative() ? Duration.ZERO : left;
     }
 
@@ -220,6 +249,8 @@ public final class LockHandle implements AutoCloseable {
     /** Completes when the lock is lost, on a callback thread; not after the handle was closed. */
     public CompletableFuture<Void> lost() {
         CompletableFuture<Void> lost = position.lost();
+        CompletableFuture<?> unused =
+                position.session().client().dispatcher().dispatch(foundMissing).thenAccept(lost::complete);
         if (!safetyMargin.isZero()) {
             scheduleLoss(lost);
         }

@@ -52,7 +52,7 @@ public final class ReentrantDistributedLock implements Lock {
         private int shared;
 
         Hold(LockHandle handle) {
-            this.handle = handle;
+            this.handle = handle.ofJdkLock();
         }
     }
 
@@ -168,7 +168,7 @@ public final class ReentrantDistributedLock implements Lock {
 
     private void downgrade(Hold hold) {
         try {
-            hold.handle = Futures.awaitUninterruptibly(hold.handle.downgrade());
+            hold.handle = Futures.awaitUninterruptibly(hold.handle.downgrade()).ofJdkLock();
         } catch (SessionLostException lost) {
             throw lostException();
         }

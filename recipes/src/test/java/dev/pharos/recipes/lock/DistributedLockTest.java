@@ -111,6 +111,8 @@ final class DistributedLockTest extends SharedServerTestBase {
             client.kv().delete(keys.names().get(0));
             assertThatThrownBy(() -> handle.commit(Txn.of(Put.of("result", "2"))))
                     .isInstanceOf(LockLostException.class);
+            assertThat(handle.isHeld()).isFalse();
+            handle.lost().join();
             assertThatThrownBy(handle.commitAsync(Txn.of(Put.of("result", "2")))::join)
                     .hasCauseInstanceOf(LockLostException.class);
             assertThat(client.kv().get("result").orElseThrow().modRevision()).isEqualTo(written);

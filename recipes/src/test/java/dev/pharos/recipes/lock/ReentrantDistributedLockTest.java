@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.client.kv.Put;
+import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.PrefixKeys;
 import dev.pharos.recipes.SharedServerTestBase;
 import dev.pharos.recipes.session.Session;
@@ -49,6 +51,16 @@ final class ReentrantDistributedLockTest extends SharedServerTestBase {
             }
             return isAcquired;
         });
+    }
+
+    @Test
+    void only_unlock_releases_the_lock() throws Exception {
+        lock.lock();
+        assertThatThrownBy(() -> lock.handle().commitAndRelease(Txn.of(Put.of("data", ""))))
+                .isInstanceOf(IllegalStateException.class);
+        assertThat(client.kv().get("data")).isEmpty();
+        assertThat(isFreeForOthers(lock)).isFalse();
+        lock.unlock();
     }
 
     @Test
