@@ -253,7 +253,7 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
             startAttempt();
         } else if (leaderRequirement == LeaderRequirement.REQUIRED
                 && !request.rpc().has(Rpc.Trait.WAITS)) {
-            giveUpAfterElection();
+            giveUpAfterElection(member);
         }
     }
 
@@ -262,14 +262,15 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
      * probably the old leader, and will not answer. Without an election it may only be slow, so the write keeps
      * waiting.
      */
-    private void giveUpAfterElection() {
+    private void giveUpAfterElection(GrpcConnection serving) {
         Attempt running = latest;
         if (running == null || answer.isDone()) {
             return;
         }
         GrpcConnection silent = running.target.connection();
         long term = silent.recentTerm();
-        if (term == 0 || !silent.isInDoubt()) {
+        // A call is also moved when the connection to its own member is replaced, even if no member serves.
+        if (term == 0 || !silent.isInDoubt() || serving.isInDoubt()) {
             return;
         }
         // Every user may list the members. The health check has no token, so its answer may lack the term.
