@@ -269,8 +269,12 @@ final class UnaryCall<Q, A> implements TrackedCall<GrpcConnection> {
         }
         GrpcConnection silent = running.target.connection();
         long term = silent.recentTerm();
-        // A call is also moved when the connection to its own member is replaced, even if no member serves.
-        if (term == 0 || !silent.isInDoubt() || serving.isInDoubt()) {
+        if (term == 0 || !silent.isInDoubt()) {
+            return;
+        }
+        if (serving.isInDoubt()) {
+            // Only the connection to the silent member was replaced, so the search for one that serves must continue.
+            channel.activeEndpoint().onRequestSent(this, serving.connectionId());
             return;
         }
         // Every user may list the members. The health check has no token, so its answer may lack the term.
