@@ -78,6 +78,7 @@ public final class LockHandle implements AutoCloseable {
         return position.commitWithRetries(Txn.when(position.guard(readKey)).then(Delete.key(key)))
                 .thenApply(result -> {
                     if (!result.succeeded()) {
+                        foundMissing.complete(null);
                         throw new LockLostException("the write lock was lost before it could be downgraded: " + this);
                     }
                     return convertTo(readKey);
@@ -92,7 +93,9 @@ public final class LockHandle implements AutoCloseable {
         isClosed = true;
         released = CompletableFuture.completedFuture(null);
         // An early release needs all keys of the position.
-        return new LockHandle(position, otherKey, safetyMargin, mayHandOverEarly -> release.start(false));
+        LockHandle next = new LockHandle(position, otherKey, safetyMargin, mayHandOverEarly -> release.start(false));
+        CompletableFuture<?> unused = next.foundMissing.thenAccept(foundMissing::complete);
+        return next;
     }
 
     /** Marks this handle as one that only {@link ReentrantDistributedLock#unlock} may release. */

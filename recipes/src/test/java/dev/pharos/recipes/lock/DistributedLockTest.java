@@ -362,6 +362,15 @@ final class DistributedLockTest extends SharedServerTestBase {
     }
 
     @Test
+    void cancelling_one_future_of_the_loss_leaves_the_others_alone() throws InterruptedException {
+        try (LockHandle handle = lock.acquire(LONG)) {
+            handle.lost().cancel(false);
+            session.close();
+            handle.lost().join();
+        }
+    }
+
+    @Test
     void closing_the_session_releases_the_lock() throws InterruptedException {
         LockHandle handle = lock.acquire(LONG);
         session.close();

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pharos.client.kv.Delete;
 import dev.pharos.client.kv.Put;
 import dev.pharos.client.kv.Txn;
 import dev.pharos.recipes.PrefixKeys;
@@ -51,6 +52,21 @@ final class ReentrantDistributedLockTest extends SharedServerTestBase {
             }
             return isAcquired;
         });
+    }
+
+    @Test
+    void a_failed_downgrade_leaves_no_read_lock() {
+        DistributedReadWriteLock both = DistributedReadWriteLock.of(session, "both");
+        ReentrantDistributedLock writer = both.writeLock().asJdkLock();
+        ReentrantDistributedLock reader = both.readLock().asJdkLock();
+        writer.lock();
+        reader.lock();
+        client.kv().delete(Delete.prefix("both"));
+
+        assertThatThrownBy(writer::unlock).isInstanceOf(LockLostException.class);
+
+        assertThat(reader.isHeldByCurrentThread()).isFalse();
+        assertThatThrownBy(reader::unlock).isInstanceOf(LockLostException.class);
     }
 
     @Test

@@ -127,9 +127,9 @@ final class ContenderKeys implements SessionListener {
         return session.state() == LeaseState.LOST ? Duration.ZERO : lease.remaining();
     }
 
-    /** Completes when the lease is lost, on a callback thread. */
+    /** Completes when the lease is lost, on a callback thread. Cancelling the future affects no other caller. */
     CompletableFuture<Void> lost() {
-        return client().dispatcher().dispatch(lost);
+        return client().dispatcher().dispatch(lost.copy());
     }
 
     /** The exception for callers that wait for a key whose lease is lost. */
