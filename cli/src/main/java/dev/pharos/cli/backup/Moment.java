@@ -37,8 +37,7 @@ public sealed interface Moment {
     /**
      * The state at a time.
      *
-     * @param isAge whether the user gave it relative to the present, so that the same text means a later time when
-     * repeated
+     * @param isAge whether the user gave it relative to the present
      */
     record Time(Instant instant, boolean isAge) implements Moment {
         @Override
