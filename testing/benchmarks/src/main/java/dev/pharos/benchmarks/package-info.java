@@ -1,7 +1,7 @@
 /**
  * JMH benchmarks of the other modules.
  *
- * <p>{@code docs/reference/performance.md} contains the results and explains what limits them.
+ * <p>{@code docs/reference/performance.md} contains the main results.
  */
 @NullMarked
 package dev.pharos.benchmarks;
