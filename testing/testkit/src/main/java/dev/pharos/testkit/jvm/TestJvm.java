@@ -42,7 +42,7 @@ public final class TestJvm {
     /** Like {@link #command}, for a program of the product. It starts faster, but lacks the classes of the tests. */
     public static List<String> program(String mainClass, String... options) {
         List<String> command = start(options);
-        command.addAll(ClassArchive.OPTIONS);
+        command.addAll(CdsArchive.OPTIONS);
         command.add(mainClass);
         return command;
     }

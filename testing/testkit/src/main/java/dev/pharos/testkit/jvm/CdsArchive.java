@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  * tests start hundreds of servers, agents and commands. All test JVMs of a module share it, in
  * {@code target/class-archive}.
  */
-final class ClassArchive {
+final class CdsArchive {
     /** The options of a JVM for the archive and for its class path. */
     static final List<String> OPTIONS = prepare();
 
-    private ClassArchive() {}
+    private CdsArchive() {}
 
     private static List<String> prepare() {
         try {
@@ -80,7 +80,7 @@ final class ClassArchive {
                 run(training, root);
             } catch (IOException failure) {
                 // The training run has a deadline, which a busy machine can miss. A JVM ignores a missing archive.
-                System.getLogger(ClassArchive.class.getName())
+                System.getLogger(CdsArchive.class.getName())
                         .log(System.Logger.Level.WARNING, "starting the programs without a class archive", failure);
                 Files.deleteIfExists(archive);
             }
