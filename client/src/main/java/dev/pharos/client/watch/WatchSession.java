@@ -11,6 +11,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.client.watch.WatchBatch.Origin;
 import dev.pharos.client.watch.WatchOptions.Option;
 import dev.pharos.wire.error.EtcdError;
+import dev.pharos.wire.internal.CallHeaders;
 import dev.pharos.wire.internal.budget.Quota;
 import dev.pharos.wire.proto.etcdserverpb.WatchResponse;
 import io.grpc.Status;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,9 @@ final class WatchSession {
     private volatile boolean isEnded;
 
     private volatile OptionalLong confirmedAt = OptionalLong.empty();
+
+    /** When the listener was last known to be current, or when the watch started. By {@link System#nanoTime}. */
+    private final AtomicLong currentAt = new AtomicLong(System.nanoTime());
 
     WatchSession(WatchOptions options, WatchListener listener, WatchClient client, WatchStartPolicy startPolicy) {
         this.options = options;
@@ -189,9 +194,16 @@ final class WatchSession {
         }
     }
 
+    /**
+     * A confirmation carries no time, so it counts from its arrival. One that is overdue may have waited in a buffer
+     * for any length of time. It is ignored, and so are those behind it, until {@link #awaitCaughtUp} has succeeded.
+     */
     void onConfirmed(WatchNotification progress, long arrival) {
-        confirmedAt = OptionalLong.of(arrival);
         onNotification(progress);
+        if (arrival - currentAt.get() <= CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {
+            currentAt.accumulateAndGet(arrival, Math::max);
+            confirmedAt = OptionalLong.of(arrival);
+        }
     }
 
     ResumingWatchStream stream() {
@@ -323,7 +335,9 @@ final class WatchSession {
     }
 
     CompletableFuture<Long> awaitCaughtUp() {
+        long requestedAt = System.nanoTime();
         CompletableFuture<Long> answer = new CompletableFuture<>();
+        answer.thenRun(() -> currentAt.accumulateAndGet(requestedAt, Math::max));
         client.reader().newest(options.keys()).whenComplete((newest, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);

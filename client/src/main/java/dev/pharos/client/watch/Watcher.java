@@ -41,7 +41,8 @@ public final class Watcher implements AutoCloseable {
 
     /**
      * Returns when a member last confirmed by itself that the listener has all events, by {@link System#nanoTime}.
-     * Pharos does that every few seconds, and etcd never.
+     * Pharos does that every few seconds, and etcd never. After an overdue confirmation, further ones count only once
+     * {@link #syncAsync} has succeeded.
      *
      * @hidden
      */

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Guarantee.</b> Each {@link PrefixSnapshot} has the contents of the store at its revision. Snapshots only move
  * forward, and listeners get every update from one to the next.
  *
- * <p><b>Limit.</b> The newest snapshot may be older than the store. {@link #age} returns its maximum age, and
+ * <p><b>Limit.</b> The newest snapshot may be older than the store. {@link #age} returns its age, and
  * {@link #sync} waits for everything that was written before the call. After a long interruption, several changes may
  * arrive as one update.
  *
@@ -61,10 +61,6 @@ public final class PrefixCache implements AutoCloseable {
 
     /** The maximum interval between checks. Without it, one slow response would let the age grow for a long time. */
     private static final long MAX_CHECK_SECONDS = 10;
-
-    /** A member that confirms its watches does so at least this often. */
-    private static final long CONFIRMATION_NANOS =
-            CallHeaders.CONFIRMATION_INTERVAL.plusSeconds(2).toNanos();
 
     /** A reload reads the whole prefix, and whoever fills the cache can cause one, so reloads become rare. */
     private static final Duration FIRST_RELOAD_DELAY = Duration.ofSeconds(2);
@@ -416,7 +412,11 @@ public final class PrefixCache implements AutoCloseable {
         return ready.isDone();
     }
 
-    /** The maximum age of the newest snapshot: how long ago it was certainly current. Normally some seconds. */
+    /**
+     * Returns how long ago the newest snapshot was last known to be current, which is normally a few seconds. The
+     * result does not include the time that the member's confirmation spent on the network. To be certain that the
+     * cache contains a particular write, call {@link #sync}.
+     */
     public Duration age() {
         return Duration.ofNanos(
                 System.nanoTime() - Math.max(currentAt, watcher.confirmedAt().orElse(currentAt)));
@@ -513,7 +513,7 @@ public final class PrefixCache implements AutoCloseable {
     /** A watch on etcd doesn't report that nothing has changed, so the cache has to ask regularly. */
     private void check() {
         long requestedAt = System.nanoTime();
-        if (requestedAt - watcher.confirmedAt().orElse(openedAt) < CONFIRMATION_NANOS) {
+        if (requestedAt - watcher.confirmedAt().orElse(openedAt) < CallHeaders.MAX_CONFIRMATION_GAP.toNanos()) {
             checkAfter(0);
             return;
         }

@@ -7,6 +7,7 @@ import dev.pharos.client.model.KeyValue;
 import dev.pharos.recipes.cache.CacheUpdate;
 import dev.pharos.recipes.cache.PrefixCache;
 import dev.pharos.recipes.cache.PrefixSnapshot;
+import dev.pharos.wire.internal.CallHeaders;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -47,12 +48,19 @@ final class CacheWorkload implements Workload {
             recordAge();
         }
 
-        /** Reads the age first: the snapshot that is read after it can't be older. */
+        /**
+         * Reads the age first, because the snapshot that is read after it can't be older. The age lacks the time that a
+         * confirmation spent on the network.
+         */
         private synchronized void recordAge() {
             long now = System.nanoTime();
-            long since = now - cache.age().toNanos();
+            recordCurrentAt(
+                    now - cache.age().plus(CallHeaders.MAX_CONFIRMATION_GAP).toNanos());
+        }
+
+        private synchronized void recordCurrentAt(long nanos) {
             if (cache.isReady()) {
-                reportedAges.add(new ReportedAge(cache.snapshot().revision(), since));
+                reportedAges.add(new ReportedAge(cache.snapshot().revision(), nanos));
             }
         }
 
@@ -64,7 +72,9 @@ final class CacheWorkload implements Workload {
                     ? client.kv().delete(key).revision()
                     : client.kv().put(key, Long.toString(random.nextLong())).revision();
             answered.put(revision, System.nanoTime());
+            long requestedAt = System.nanoTime();
             cache.sync();
+            recordCurrentAt(requestedAt);
             return true;
         }
 
@@ -85,13 +95,16 @@ final class CacheWorkload implements Workload {
                         .isEqualTo(states.floorEntry(last.revision()).getValue());
                 assertThat(result(update)).isEqualTo(List.copyOf(last.keyValues()));
             }
-            for (ReportedAge reportedAge : reportedAges) {
+            for (ReportedAge reported : reportedAges) {
                 long newest = answered.entrySet().stream()
-                        .filter(write -> write.getValue() < reportedAge.nanos() && states.containsKey(write.getKey()))
+                        .filter(write -> write.getValue() < reported.nanos() && states.containsKey(write.getKey()))
                         .mapToLong(Map.Entry::getKey)
                         .max()
                         .orElse(0);
-                assertThat(reportedAge.revision()).as("as new as its age says").isGreaterThanOrEqualTo(newest);
+                // Keys that were created and deleted again leave the contents unchanged.
+                assertThat(states.tailMap(newest, true).values())
+                        .as("revision %s is as new as reported, that is, as %s", reported.revision(), newest)
+                        .contains(states.floorEntry(reported.revision()).getValue());
             }
         }
     }

@@ -19,6 +19,9 @@ public final class CallHeaders {
 
     public static final Duration CONFIRMATION_INTERVAL = Duration.ofSeconds(5);
 
+    /** A confirmation that arrives later than this after the previous one is overdue. */
+    public static final Duration MAX_CONFIRMATION_GAP = CONFIRMATION_INTERVAL.plusSeconds(2);
+
     private CallHeaders() {}
 
     public static boolean isSet(Metadata headers, Metadata.Key<String> key) {
