@@ -269,7 +269,7 @@ public final class DistributedLock {
         /** Only a handle that has reached the thread counts as held by it. */
         private Optional<LockHandle> register(Optional<LockHandle> acquired) {
             if (owner != null && acquired.isPresent()) {
-                HeldLocks.add(owner, acquired.get().position());
+                HeldLocks.add(owner, acquired.get());
             }
             return acquired;
         }

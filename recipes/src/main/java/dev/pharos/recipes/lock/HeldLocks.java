@@ -24,14 +24,16 @@ final class HeldLocks {
                 .anyMatch(position -> !position.remaining().isZero());
     }
 
-    /** Registers the lock as held by the thread, until it is removed or its lease is lost. */
-    static void add(List<?> owner, HeadPosition position) {
+    /** Registers the lock as held by the thread, until it is removed or known to be lost. */
+    static void add(List<?> owner, LockHandle handle) {
+        HeadPosition position = handle.position();
         HELD.merge(
                 owner,
                 List.of(position),
                 (others, added) ->
                         Stream.concat(others.stream(), added.stream()).toList());
         position.lost().thenRun(() -> remove(owner, position));
+        handle.whenFoundMissing(() -> remove(owner, position));
     }
 
     static void remove(List<?> owner, HeadPosition position) {

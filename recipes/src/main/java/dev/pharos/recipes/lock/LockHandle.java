@@ -46,6 +46,9 @@ public final class LockHandle implements AutoCloseable {
     private @Nullable CompletableFuture<Void> released;
     private long unansweredWrites;
 
+    /** While this is set, a write may fail because the downgrade has deleted the key, which is not a loss. */
+    private boolean isDowngrading;
+
     /** Whether somebody else may have built a write from the guard. */
     private boolean isGuardShared;
 
@@ -75,6 +78,7 @@ public final class LockHandle implements AutoCloseable {
     /** Deletes a writer's first key, and closes this handle. The returned handle holds the lock as a reader. */
     CompletableFuture<LockHandle> downgrade() {
         String readKey = position.keys().get(1);
+        setDowngrading(true);
         return position.commitWithRetries(Txn.when(position.guard(readKey)).then(Delete.key(key)))
                 .thenApply(result -> {
                     if (!result.succeeded()) {
@@ -82,7 +86,12 @@ public final class LockHandle implements AutoCloseable {
                         throw new LockLostException("the write lock was lost before it could be downgraded: " + this);
                     }
                     return convertTo(readKey);
-                });
+                })
+                .whenComplete((next, failure) -> setDowngrading(false));
+    }
+
+    private synchronized void setDowngrading(boolean isDowngrading) {
+        this.isDowngrading = isDowngrading;
     }
 
     /** Closes this handle without a release, and returns one for the same position that depends on another key. */
@@ -102,6 +111,11 @@ public final class LockHandle implements AutoCloseable {
     LockHandle ofJdkLock() {
         belongsToJdkLock = true;
         return this;
+    }
+
+    /** Runs the action, on the thread of the write, when a write has shown that the lock is lost. */
+    void whenFoundMissing(Runnable action) {
+        CompletableFuture<?> unused = foundMissing.thenRun(action);
     }
 
     HeadPosition position() {
@@ -216,11 +230,13 @@ public final class LockHandle implements AutoCloseable {
     }
 
     private TxnResult unwrap(TxnResult result) {
+        boolean expectsKey;
         synchronized (this) {
             unansweredWrites--;
+            expectsKey = !isClosed && !isDowngrading;
         }
         if (!result.succeeded()) {
-            if (!isReleased()) {
+            if (expectsKey) {
                 foundMissing.complete(null);
             }
             throw new LockLostException("nothing was written, because the lock is lost: " + key);

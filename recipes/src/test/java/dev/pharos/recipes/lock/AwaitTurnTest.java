@@ -10,7 +10,9 @@ import dev.pharos.wire.internal.QueueMembership;
 import dev.pharos.wire.value.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -78,6 +80,26 @@ final class AwaitTurnTest {
         while (!queue.isEmpty()) {
             check();
             leave(queue.get(0));
+        }
+    }
+
+    /** "Aa" and "BB" have the same hash code, and so have all names that consist of equally many of them. */
+    @Test
+    void queues_whose_names_have_equal_hash_codes_are_separate() {
+        Map<String, CompletableFuture<?>> turns = new LinkedHashMap<>();
+        for (int i = 64; i < 128; i++) {
+            String name = Integer.toBinaryString(i).replace("0", "Aa").replace("1", "BB");
+            client.kv().put(name + "/write/first", "");
+            String second = name + "/write/second";
+            QueueMembership others = new QueueMembership(Bytes.fromUtf8(name), ALL);
+            turns.put(
+                    name,
+                    client.awaitTurn(others, second, client.kv().put(second, "").revision()));
+        }
+        for (String name : List.copyOf(turns.keySet())) {
+            assertThat(turns.values()).noneMatch(CompletableFuture::isDone);
+            client.kv().delete(name + "/write/first");
+            turns.remove(name).join();
         }
     }
 

@@ -362,6 +362,17 @@ final class DistributedLockTest extends SharedServerTestBase {
     }
 
     @Test
+    void a_thread_may_wait_again_for_a_lock_that_a_write_has_found_lost() throws InterruptedException {
+        try (LockHandle deleted = lock.acquire(LONG)) {
+            client.kv().delete(deleted.key());
+            assertThatThrownBy(() -> deleted.commit(Txn.of(Put.of("a", "1")))).isInstanceOf(LockLostException.class);
+            LockHandle other = lock.acquireAsync().join();
+            assertThatThrownBy(() -> lock.acquire(Duration.ofMillis(50))).isInstanceOf(LockNotAcquiredException.class);
+            other.close();
+        }
+    }
+
+    @Test
     void cancelling_one_future_of_the_loss_leaves_the_others_alone() throws InterruptedException {
         try (LockHandle handle = lock.acquire(LONG)) {
             handle.lost().cancel(false);

@@ -13,6 +13,8 @@ import dev.pharos.recipes.session.SessionLostException;
 import dev.pharos.testservers.EveryServer;
 import dev.pharos.testservers.TestServer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -84,6 +86,22 @@ final class DistributedReadWriteLockTest extends SharedServerTestBase {
         reading.close();
         writer.join().close();
         assertThat(keys.list()).isEmpty();
+    }
+
+    @Test
+    void a_write_that_a_downgrade_overtakes_does_not_report_a_loss() {
+        for (int i = 0; i < 20; i++) {
+            LockHandle writing = lock.writeLock().tryAcquire().orElseThrow();
+            CompletableFuture<Void> lost = writing.lost();
+            List<CompletableFuture<?>> writes = new ArrayList<>();
+            CompletableFuture<LockHandle> reading = writing.downgrade();
+            while (writes.size() < 10) {
+                writes.add(writing.commitAsync(Txn.of(Put.of("written", "1"))).exceptionally(overtaken -> null));
+            }
+            writes.forEach(CompletableFuture::join);
+            reading.join().close();
+            assertThat(lost).isNotDone();
+        }
     }
 
     @Test
