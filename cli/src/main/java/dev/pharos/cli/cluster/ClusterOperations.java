@@ -31,6 +31,8 @@ import java.util.stream.Collectors;
 
 /** What the commands of {@code pharos cluster} do. One command uses an instance. */
 final class ClusterOperations implements AutoCloseable {
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
+
     private static final int MAX_MEMBERS = 7;
     private static final int DEFAULT_MEMBERS = 3;
     private static final Duration SELF_END_TIMEOUT = Duration.ofSeconds(10);
@@ -371,14 +373,24 @@ final class ClusterOperations implements AutoCloseable {
         }
     }
 
+    /** Shows the members, and fails if the cluster has no leader. An election that is in progress may finish first. */
     void status() throws IOException, InterruptedException {
-        ClusterStatus status = ClusterStatus.of(folder.members(), calls);
+        List<LocalMember> members = folder.members();
+        long running = members.stream().filter(LocalMember::isAwake).count();
+        boolean hasQuorum = 2 * running > members.size();
+        ClusterStatus status = ClusterStatus.of(members, calls);
+        if (hasQuorum && !status.knowsLeader()) {
+            ClusterCalls.await(
+                    ELECTION_TIME, () -> ClusterStatus.of(members, calls).knowsLeader());
+            status = ClusterStatus.of(members, calls);
+        }
         command.out().line(ByteText.ofUnicode(CommonFlags.isJsonOutput(arguments) ? status.json() : status.table()));
-        long running = folder.members().stream().filter(LocalMember::isAwake).count();
-        if (2 * running <= folder.members().size() && !status.knowsLeader()) {
-            throw refusal("cannot serve: " + running + " of its "
-                    + folder.members().size() + " members are running. Use pharos cluster start."
-                    + " If most members of the cluster are lost permanently," + " see docs/operate/recovery.md");
+        if (!status.knowsLeader()) {
+            throw refusal("cannot serve: " + running + " of its " + members.size() + " members are running"
+                    + (hasQuorum
+                            ? ", but none of them knows a leader. Read their logs."
+                            : ". Use pharos cluster start.")
+                    + " If most members of the cluster are lost permanently, see docs/operate/recovery.md");
         }
     }
 

@@ -91,6 +91,7 @@ class ClusterCommandTest {
                 Ended repeated = other.run("start", "--wait", "1ms");
                 assertThat(repeated.out()).contains("m1 runs already");
                 assertFailed(repeated, "m1 does not serve");
+                assertFailed(other.run("status"), "1 of its 1 members are running, but none of them knows a leader");
                 assertFailed(other.run("join", rows.get(0).clients(), "m1"), "m1 that belongs to another cluster");
             }
 
